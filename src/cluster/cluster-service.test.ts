@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
-import { neededLevel } from '../base/format-levels.ts';
 import { sampled } from '../base/testing/sample.ts';
 import {
   addCopy,
@@ -17,7 +16,6 @@ import {
   stopServer,
 } from './register/configuration/configuration-changes.ts';
 import { compose, renewLease } from './register/failover/changes.ts';
-import { raiseFormatLevel } from './register/format-level.ts';
 import type { RegisterDocument } from './register/register-document.ts';
 import { ClusterWorld, GROUP } from './testing/cluster-world.ts';
 import type { StormTotals } from './testing/ownership-storm.ts';
@@ -401,7 +399,6 @@ test('ownership: a machine is reverted with its memory: the register has a later
 
 test('ownership: a machine is reverted by one renewal: the other votes have its next ballot, so it ends', async (t) => {
   const world = await ClusterWorld.running();
-  await world.administer((document) => document && raiseFormatLevel(document, neededLevel.chainedRenewals));
   await world.pass(3_000);
   for (const vote of Object.values(world.votes).filter(({ name }) => name !== 'A')) {
     const ask = vote.ask.bind(vote);
@@ -418,7 +415,6 @@ test('ownership: a machine is reverted by one renewal: the other votes have its 
 
 test('ownership: a peer has committed records that the restarted owner cannot fetch: the owner makes way', async () => {
   const world = await ClusterWorld.running();
-  await world.administer((document) => document && raiseFormatLevel(document, neededLevel.rollbacks));
   await world.pass(3_000);
   const restarted = world.restartCopy('A');
   restarted.comparison = { silent: ['B'], lack: 'B has acknowledged changes that this copy lacks' };

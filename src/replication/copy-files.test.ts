@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { present } from '../base/assert.ts';
 import { encodeCheckedJson } from '../base/checked-json.ts';
+import { HIGHEST_LEVEL } from '../base/format-levels.ts';
 import { silentLogger } from '../base/logger.ts';
 import { formatLsn } from '../base/lsn.ts';
 import { SeededRandom } from '../base/random.ts';
@@ -94,7 +95,7 @@ async function makeWorld(databasePath = ':memory:'): Promise<World> {
       host: 'a',
       incarnation: 1,
       clock,
-      formatLevel: 1,
+      formatLevel: HIGHEST_LEVEL,
     });
     files.startEpoch(epoch, kind, payload);
     if (epoch === COMMON_EPOCH) {
@@ -299,7 +300,7 @@ test('copy files: no log and no database yet: an epoch starts with every kind of
     const disk = new DiskOfCopy();
     const files = filesOn(disk, ':memory:');
     await files.open();
-    const grant = { ...alone, epoch: 2, formatLevel: 8, lossy: null, ...marks };
+    const grant = { ...alone, epoch: 2, formatLevel: HIGHEST_LEVEL, lossy: null, ...marks };
     const copies = new CopyHosts('node1', grant);
     const options = { host: 'node1', incarnation: 1, clock, copies, storage: { disk } };
     await enterEpoch(files, grant, options as unknown as CopyOptions);

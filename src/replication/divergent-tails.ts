@@ -26,7 +26,7 @@ export interface TailCounts {
   readonly messages: number;
   /** Messages that were not returned because their id may have expired. */
   readonly tooOld: number;
-  /** Messages that were not returned because their folder no longer exists. Earlier versions do not count them. */
+  /** Messages that were not returned because their folder no longer exists. A stored note may lack this count. */
   readonly placeless?: number;
   /** Records that added no message. */
   readonly changes: number;

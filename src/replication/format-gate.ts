@@ -5,14 +5,8 @@
  */
 import { Problem, temporaryProblem } from '../base/problem.ts';
 import type { FormatRange } from '../cluster/register/document-records.ts';
-import { announcedBy, reads } from '../cluster/register/format-level.ts';
+import { reads } from '../cluster/register/format-level.ts';
 import type { RecordFormats } from '../store/record-formats.ts';
-import type { ReplicationHello } from './protocol.ts';
-
-/** Whether a copy that says hello could read what is written at `level`. */
-export function readsLevel(hello: ReplicationHello, level: number): boolean {
-  return reads(hello.formats ?? announcedBy(undefined), level);
-}
 
 /** For a copy's process that was started from other files than its service. Problem('FormatLevelUnreadable') */
 export function checkReads(range: FormatRange, level: number): void {

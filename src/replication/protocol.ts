@@ -10,7 +10,7 @@ import { count } from '../base/wire/schemas.ts';
 import { isOn, placeOf } from '../cluster/copy-name.ts';
 import { replicationLimits } from './limits.ts';
 
-/** Names the calling copy. It is absent for a host's first copy, which the certificate names, and below level 3. */
+/** Names the calling copy. It is absent for a host's first copy, which the certificate names. */
 export interface Introduction {
   readonly copy?: string;
 }
@@ -37,8 +37,8 @@ const helloSchema = v.object({
   ends: v.pipe(v.array(v.object({ epoch: count, lastLsn: count })), v.maxLength(replicationLimits.epochsInLog)),
   /** The LSN of the database if the copy was seeded and has no log yet, otherwise 0. */
   seededLsn: count,
-  /** The format levels that its software reads. Absent in versions from before format levels. */
-  formats: v.exactOptional(v.object({ lowest: count, highest: count })),
+  /** The format levels that its software reads. */
+  formats: v.object({ lowest: count, highest: count }),
 });
 
 export type ReplicationHello = Checked<typeof helloSchema> & { readonly service: 'replication' };
@@ -57,21 +57,14 @@ const progress = b.struct({
   endLsn: b.u64,
   generation: b.u32,
   inSync: b.boolean,
-  /** The active copy's oldest log file. Followers keep their files from there on. Null from older versions. */
-  firstGeneration: b.added(
-    b.mapped(
-      b.u32,
-      (first: number | null) => first ?? 0,
-      (first) => first || null,
-    ),
-    null,
-  ),
+  /** The active copy's oldest log file. Followers keep their files from there on. */
+  firstGeneration: b.u32,
 });
 
-/** The cluster is at format level 8 or later: before the target gives up a record, it compares logs (history/). */
-const canCompare = b.added(b.boolean, false);
+/** Always true, and not read here. A target of release 0.5.0 compares logs (history/) only if it is set. */
+const canCompare = b.boolean;
 
-/** From format level 8 on, in both directions: a copy has stored this batch in the archive (archive/receipts.ts). */
+/** In both directions: a copy has stored this batch in the archive (archive/receipts.ts). */
 const archived = { epoch, place: b.string, sizeBytes: b.u32 };
 
 const sourceFrame = b.union(
@@ -79,12 +72,12 @@ const sourceFrame = b.union(
   { tag: 'type', first: 1 },
   {
     /** The log continues after `commonLsn`, whose chain value is `chain` (0 at the start of the log). */
-    start: { epoch, commonLsn: b.u64, chain: b.u32, isSetBack: b.added(b.boolean, false), canCompare },
+    start: { epoch, commonLsn: b.u64, chain: b.u32, isSetBack: b.boolean, canCompare },
     /**
      * The target cannot continue from its log, and `reason` tells the administrator why. With `isUndisputed`, no
      * decision between two histories is needed, so the target may reseed automatically.
      */
-    'seed-needed': { epoch, reason: b.string, isUndisputed: b.added(b.boolean, false), canCompare },
+    'seed-needed': { epoch, reason: b.string, isUndisputed: b.boolean, canCompare },
     file: { epoch, header: b.rest },
     /** Consecutive record frames, exactly as they are in the log file. */
     records: { epoch, committedLsn: b.u64, frames: b.rest },

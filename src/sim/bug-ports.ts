@@ -72,8 +72,6 @@ export interface BugPorts {
   readonly wrapStorage?: (storage: CopyStorage, disk: SimulatedDisk) => CopyStorage;
   /** The cluster's history in the archive as a copy uses it, with the disk of that copy. */
   readonly wrapArchive?: (history: Archive, disk: SimulatedDisk) => Archive;
-  /** The format level that a copy assumes when it works on the archive. */
-  readonly archiveLevel?: number;
   /** The network as the copy's process uses it. */
   readonly wrapNetwork?: (network: Network) => Network;
   /** A host's port to its front end and the floating addresses. */

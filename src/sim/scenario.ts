@@ -3,11 +3,8 @@
  * All checkers run. At the end everything is repaired, and the cluster must become healthy with all acknowledged data.
  */
 import assert from 'node:assert/strict';
-import { present } from '../base/assert.ts';
 import { resumeCopy, suspendCopy } from '../cluster/register/configuration/configuration-changes.ts';
-import { formatLevelOf } from '../cluster/register/format-level.ts';
 import { INBOX } from '../mail/mailbox-name.ts';
-import { missingMigrations } from '../store/database/migrations.ts';
 import { allCheckers } from './checkers/all.ts';
 import { isCaughtUp } from './checkers/convergence.ts';
 import { tailsAreSettled } from './checkers/quarantine-redelivery.ts';
@@ -252,15 +249,7 @@ async function whole(stage: Stage, tell: Story, whileStarting: Story | undefined
   await cluster.until(() => cluster.client.openOperations === 0, WELL_LIMIT_MS);
   await stage.becomes('every queue is empty', () => cluster.queuedMessages === 0, DRAIN_LIMIT_MS);
   await stage.becomes('mail in quarantine is back', () => cluster.hosts.every(tailsAreSettled), WELL_LIMIT_MS);
-  await stage.becomes('the schema is that of the format level', () => isMigrated(cluster), WELL_LIMIT_MS);
   await cluster.sleep(1_000);
   await cluster.until(() => isCaughtUp(cluster), 1_000);
   await cluster.checkEnd();
-}
-
-/** A migration that the journal refused at the activation is retried by a timer, even in an idle cluster. */
-function isMigrated(cluster: SimulatedCluster): boolean {
-  const level = formatLevelOf(present(cluster.register.chosen(), 'A cluster that is well has a register'));
-  const databases = cluster.hosts.flatMap((host) => (cluster.isStandby(host) ? [] : (host.database ?? [])));
-  return databases.every(({ schemaVersion }) => missingMigrations(schemaVersion, level).length === 0);
 }

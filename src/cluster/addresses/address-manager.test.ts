@@ -10,13 +10,13 @@ const ADDRESS = '192.0.2.20/24';
 
 async function worldWithAddress(owner = 'mbx01'): Promise<ClusterWorld> {
   const world = await ClusterWorld.running();
-  await world.administer((document) => document && { ...document, version: document.version + 1, formatLevel: 3 });
   await world.pass(2_000);
   const settings = { addresses: [ADDRESS], command: undefined };
   await world.administer(
     (document: RegisterDocument | undefined) => document && setAddresses(document, owner, settings),
   );
-  await world.passUntil(() => world.hosts.A.held.length === 1, 1_000);
+  // The host that polls first takes a new address, and then makes way for the one that serves.
+  await world.passUntil(() => isHeldBy(world, 'A') && !isHeldBy(world, 'B'), 1_000);
   return world;
 }
 

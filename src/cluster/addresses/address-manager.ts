@@ -9,13 +9,11 @@
 import { withTimeout } from '../../base/async/timeout.ts';
 import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { isSameMark, LeaseWatcher } from '../lease.ts';
 import type { FrontEndState } from '../register/document-records.ts';
 import { compose } from '../register/failover/changes.ts';
-import { formatLevelOf } from '../register/format-level.ts';
 import type { ChangeOutcome } from '../register/register.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
@@ -101,7 +99,7 @@ export class AddressManager {
       this.#onTaken?.();
     if (this.#isBusy || this.#isStopped || this.#onTaken !== undefined) return;
     const frontEnd = this.#options.port.frontEnd();
-    if (frontEnd === undefined || formatLevelOf(document) < neededLevel.movingAddresses) return;
+    if (frontEnd === undefined) return;
     const { host } = this.#options;
     if ((member(document.nodes, host)?.door ?? 'open') !== frontEnd) {
       this.#inBackground(() => this.#options.session.change((current) => setFrontEnd(current, host, frontEnd)));
@@ -132,7 +130,7 @@ export class AddressManager {
   withAddressesTaken(document: RegisterDocument): RegisterDocument {
     const { port, host, timing } = this.#options;
     const frontEnd = port.frontEnd();
-    if (this.#isStopped || formatLevelOf(document) < neededLevel.movingAddresses) return document;
+    if (this.#isStopped) return document;
     const changes = addressOwners(document).map(([owner]) => (current: RegisterDocument) => {
       const taking = decideTaking({ document: current, owner, host, frontEnd, stoodStillMs: 0 }, timing);
       return taking?.delayMs === 0 ? takeAddresses(current, owner, host) : undefined;

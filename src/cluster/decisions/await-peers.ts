@@ -2,9 +2,7 @@
  * Decides whether a failover waits for hosts that are still starting (C19). Without their copy or keeper it would skip
  * UIDs, which also ends every JMAP state. No safety rule depends on the wait, so heartbeats are evidence enough.
  */
-import { neededLevel } from '../../base/format-levels.ts';
 import { MAX_STARTING_PEER_WAIT_MS, STARTING_SILENCE_GRACES } from '../limits.ts';
-import { formatLevelOf } from '../register/format-level.ts';
 import { activatesItself, member } from '../register/register-document.ts';
 import { type ClusterTiming, timeoutScale } from '../timing.ts';
 import { isVerified } from './compare.ts';
@@ -44,7 +42,7 @@ export function betterCopies(
 ): readonly string[] {
   const group = member(document.storageGroups, storageGroup);
   if (decision.kind !== 'take' || group === undefined || view === undefined) return [];
-  if (formatLevelOf(document) < neededLevel.rollbacks || isVerified(view, group)) return [];
+  if (isVerified(view, group)) return [];
   if (decision.how !== 'witness-log' && decision.how !== 'dial') return [];
   return group.inSync.filter((other) => other !== copy && (other === group.active || activatesItself(group, other)));
 }

@@ -3,13 +3,11 @@
  * (C16). A disk cannot tell that it was rolled back to a snapshot, and the hint is too old to show it in every case. So
  * a copy compares logs unless it has caught up with an active copy since its start.
  */
-import { neededLevel } from '../../base/format-levels.ts';
 import { epochOf } from '../../base/lsn.ts';
 import type { ComparisonRequest, CopyView } from '../copy-control.ts';
 import { MAX_COMPARISON_WAIT_MS } from '../limits.ts';
 import type { UnverifiedStart } from '../register/document-records.ts';
 import { uncomparedCopies } from '../register/failover/rollback-findings.ts';
-import { formatLevelOf } from '../register/format-level.ts';
 import { member, type StorageGroupRecord } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 import type { FailoverDecision, FailoverFacts } from './failover.ts';
@@ -28,7 +26,7 @@ export function decideComparison(
 ): ComparisonRequest | undefined {
   const group = member(document.storageGroups, storageGroup);
   if (decision.kind !== 'take' || group === undefined || view === undefined) return undefined;
-  if (formatLevelOf(document) < neededLevel.rollbacks || group.sharedStorage || group.epoch === 0) return undefined;
+  if (group.sharedStorage || group.epoch === 0) return undefined;
   // A lossy failover gives up the other logs on purpose, and leaves a gap of its own.
   const hasLoss = decision.lossy !== null || (group.lossy?.epoch ?? 0) > (view.logEpoch ?? 0);
   // A copy that takes over through the witness log skips ahead in any case (K4).

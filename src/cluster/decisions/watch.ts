@@ -1,6 +1,6 @@
 /**
  * Decides whether a watcher must read the register, or may rely on its last read and on the heartbeats since (C18).
- * In any doubt it reads, which is the polling of format level 7.
+ * In any doubt it reads.
  */
 
 import { addressOwners } from '../addresses/address-owners.ts';

@@ -63,7 +63,7 @@ export class Announcements {
     return this.#byHost;
   }
 
-  /** Undefined below format level 8, and before the first read. */
+  /** Undefined until this host has read a register that needs no lift. */
   get own(): RegisterSummary | undefined {
     return this.#byHost.get(this.#host);
   }

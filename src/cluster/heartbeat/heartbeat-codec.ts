@@ -17,7 +17,7 @@ export interface Beat {
   readonly echo: string;
   /** Grows with every datagram of a run. */
   readonly sequence: number;
-  /** With a summary, the datagram has format 2, which earlier versions discard. */
+  /** With a summary, the datagram has format 2. */
   readonly summary?: RegisterSummary;
 }
 

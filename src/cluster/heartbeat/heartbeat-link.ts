@@ -61,7 +61,7 @@ export class HeartbeatLink {
     return this.#state;
   }
 
-  /** Whether the peer's present run sends summaries, and so can read them. */
+  /** Whether the peer's present run sends summaries. */
   get isAnnouncing(): boolean {
     return this.#announcingRun === this.#peerRun;
   }

@@ -153,13 +153,13 @@ test('heartbeats: a change is announced at once, on one network; a replayed or o
   assert.partialDeepStrictEqual(b.byHost.get('a'), { lease: 41, renewedMs }, 'a repeated counter is no renewal');
 });
 
-test('heartbeats: a peer that sends no summary, as an earlier version: it gets plain ones, and is not relied on', async () => {
+test('heartbeats: a peer that sends no summary: it gets one heartbeat at a time, and is not relied on', async () => {
   const world = new World();
   const a = announcing(world, 'a');
   world.host('b');
   await world.clock.advance(2_000);
   const ofFormat = (format: number) => world.wire.sent.filter(({ to, bytes }) => to === 'b' && bytes[4] === format);
-  assert.equal(ofFormat(1).length, ofFormat(2).length);
+  assert.deepEqual([ofFormat(1).length, ofFormat(2).length > 0], [0, true]);
   assert.equal(a.hearsEveryPeer, false);
 });
 

@@ -10,7 +10,7 @@ import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import { addressOn, type ClusterNetwork, type HeartbeatSettings } from '../networks/cluster-network.ts';
 import type { LinkState, LinkStatus } from '../networks/network-status.ts';
-import type { Announcements, Announcer, RegisterSummary } from './announcements.ts';
+import type { Announcements, Announcer } from './announcements.ts';
 import type { Datagrams } from './datagrams.ts';
 import { encodeBeat, type HeartbeatSecret, parseBeat } from './heartbeat-codec.ts';
 import { HeartbeatLink } from './heartbeat-link.ts';
@@ -142,7 +142,7 @@ export class Heartbeats implements Announcer {
     const nowMs = this.#options.clock.monotonicMs();
     for (const peer of this.#peers) {
       const route = this.#announcingRoute(peer, nowMs);
-      if (route !== undefined) this.#send(route, nowMs, this.#options.announcements?.own);
+      if (route !== undefined) this.#send(route, nowMs);
     }
   }
 
@@ -175,7 +175,7 @@ export class Heartbeats implements Announcer {
     for (const way of this.#ways) {
       if (way.network.name !== network.name) continue;
       if (nowMs - dueMs > intervalMs) way.link.stoodStill(nowMs - dueMs);
-      this.#sendPeriodic(way, nowMs);
+      this.#send(way, nowMs);
       this.#update(way, nowMs);
     }
     const nextMs = nextTickMs(nowMs, { intervalMs });
@@ -186,15 +186,9 @@ export class Heartbeats implements Announcer {
     this.#cancels.push(cancel);
   }
 
-  /** An earlier version discards a heartbeat with a summary, so a peer gets both kinds until it has sent one itself. */
-  #sendPeriodic(route: HeartbeatRoute, nowMs: number): void {
-    const summary = this.#options.announcements?.own;
-    if (summary !== undefined && !route.link.isAnnouncing) this.#send(route, nowMs, undefined);
-    this.#send(route, nowMs, summary);
-  }
-
-  #send({ network, peer, link }: HeartbeatRoute, nowMs: number, summary: RegisterSummary | undefined): void {
-    const { host, secret, datagrams } = this.#options;
+  #send({ network, peer, link }: HeartbeatRoute, nowMs: number): void {
+    const { host, secret, datagrams, announcements } = this.#options;
+    const summary = announcements?.own;
     const beat = { from: host, to: peer, network: network.name, run: this.#run, ...link.next(nowMs) };
     datagrams.send(network.name, peer, encodeBeat(summary === undefined ? beat : { ...beat, summary }, secret));
   }

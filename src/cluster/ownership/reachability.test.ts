@@ -16,7 +16,7 @@ test('reach: a copy is as open to people as the best front end that is connected
   assert.equal(reachOf(document, { doors: ['A', 'hub1'] }, hosts), 'open');
   assert.equal(reachOf(document, { doors: [] }, hosts), 'closed');
   assert.equal(reachOf(document, { doors: ['witness1'] }, hosts), 'closed');
-  assert.equal(reachOf(document, {}, hosts), 'open', 'an earlier version does not say it');
+  assert.equal(reachOf(document, {}, hosts), 'open', 'a view without a process does not report them');
   assert.equal(reachOf(document, undefined, hosts), 'closed');
 });
 

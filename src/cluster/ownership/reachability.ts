@@ -17,7 +17,7 @@ export function reachOf(
   view: Partial<Pick<CopyView, 'doors'>> | undefined,
   hosts: readonly string[],
 ): FrontEndState {
-  // A copy of an earlier version does not report its front ends.
+  // Only a running process reports its front ends.
   if (view !== undefined && view.doors === undefined) return 'open';
   const states = (view?.doors ?? [])
     .filter((host) => hosts.includes(host))

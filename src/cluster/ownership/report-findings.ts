@@ -1,8 +1,6 @@
 /** Records in the register what a copy has found by comparing logs, and that it has closed shared files. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { closeFiles, compose } from '../register/failover/changes.ts';
 import { noteCompared, recordFork } from '../register/failover/rollback-findings.ts';
-import { formatLevelOf } from '../register/format-level.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import type { CopyResource } from './copy-resource.ts';
 import type { NodeSession } from './node-session.ts';
@@ -21,7 +19,7 @@ export async function reportFindings(
       (current) => fork && recordFork(current, storageGroup, { ...fork, holder: copy, foundMs }),
       (current) => noteCompared(current, { storageGroup, copy, epoch }),
     ]);
-  if (resource.isReporting || formatLevelOf(seen) < neededLevel.rollbacks || reported(seen) === undefined) return;
+  if (resource.isReporting || reported(seen) === undefined) return;
   resource.isReporting = true;
   try {
     await session.change(reported);

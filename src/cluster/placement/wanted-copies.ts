@@ -3,11 +3,9 @@
  * removes an evicted node's copy, so no interruption loses it. The task that adds copies keeps no state of its own, so
  * any host can continue. Nothing here removes a copy that has ever counted, only a new one that is not yet seeded.
  */
-import { neededLevel } from '../../base/format-levels.ts';
 import { hostOf, placeOf } from '../copy-name.ts';
 import { addCopy, removeCopy } from '../register/configuration/configuration-changes.ts';
 import { compose, withGroup } from '../register/failover/changes.ts';
-import { formatLevelOf } from '../register/format-level.ts';
 import {
   member,
   type RegisterDocument,
@@ -80,7 +78,6 @@ export function plannedCopies(group: StorageGroupRecord): number {
  * are no longer wanted, but those that had no node yet still are.
  */
 export function keepCopies(document: RegisterDocument, before: RegisterDocument, replaces: boolean): Changed {
-  if (formatLevelOf(document) < neededLevel.placement) return undefined;
   const changes = Object.entries(before.storageGroups).map(([name, group]) => (each: RegisterDocument) => {
     const left = countedCopies(member(each.storageGroups, name) ?? group).length;
     return wantCopies(each, name, replaces ? plannedCopies(group) : left + unplacedCopies(group));

@@ -146,7 +146,7 @@ export class AcceptorSet implements Register {
     return used === this.#present ? undefined : this.#present.register.peek(options);
   }
 
-  /** Below format level 8: this host has seen the vote go back, and does not count it until it is admitted again. */
+  /** Before the lift: this host has seen the vote go back, and does not count it until it is admitted again. */
   isExcluded(name: string): boolean {
     const { register } = this.#present;
     return register instanceof CasPaxosRegister && register.isExcluded(name);

@@ -78,9 +78,8 @@ test('forced register: earlier losses and switch points: the new loss accounts f
   assert.equal(group.lossy?.earlierGaps?.length, 1);
 });
 
-test('forced register: below format level 8: it has no field of that level', () => {
-  const lossAt = (formatLevel: number) => force({ ...documentOf(), formatLevel }, { B: copyView() }).group.lossy;
-  assert.deepEqual([lossAt(7)?.isQuorumForced, lossAt(8)?.isQuorumForced], [undefined, true]);
+test('forced register: the loss names the forced quorum as its cause', () => {
+  assert.equal(force(documentOf(), { B: copyView() }).group.lossy?.isQuorumForced, true);
 });
 
 test('forced set: forced twice: each outranks all sets of the term before, and none of its own', () => {

@@ -7,7 +7,6 @@
  * the longest log, and far enough ahead that no epoch, UID or MODSEQ of the absent hosts is used again.
  */
 import { present } from '../../base/assert.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { makeLsn } from '../../base/lsn.ts';
 import { giveAddressesBack } from '../addresses/address-changes.ts';
 import type { CopyView } from '../copy-control.ts';
@@ -27,7 +26,7 @@ import { familyOf } from '../register/configuration/restored-record.ts';
 import { compose } from '../register/failover/changes.ts';
 import { missedSwitchPoint } from '../register/failover/switch-points.ts';
 import { gapsUpTo } from '../register/failover/uid-gaps.ts';
-import { formatLevelOf, membersOf } from '../register/format-level.ts';
+import { membersOf } from '../register/format-level.ts';
 import {
   activatesItself,
   type LossyFailover,
@@ -129,7 +128,7 @@ function forcedGroup(survivors: Survivors, name: string, group: StorageGroupReco
   }
   const best = bestCopy(survivors, name, group);
   const copy = best?.copy ?? present(left.copies[0], 'A storage group keeps a copy');
-  const lossy = lossOf(group, { copy, view: best?.view, epoch }, formatLevelOf(survivors.document));
+  const lossy = lossOf(group, { copy, view: best?.view, epoch });
   // With one copy, sync-strict would never commit.
   const mode = group.mode === 'sync-strict' && activeCandidates(left, copy) < 2 ? 'sync' : group.mode;
   const forced = { ...left, mode, inSync: [copy], lossy };
@@ -182,7 +181,7 @@ interface Successor {
   readonly epoch: number;
 }
 
-function lossOf(group: StorageGroupRecord, { copy, view, epoch }: Successor, formatLevel: number): LossyFailover {
+function lossOf(group: StorageGroupRecord, { copy, view, epoch }: Successor): LossyFailover {
   const end = { lsn: view?.durableLsn ?? 0, generation: view?.generation ?? 0 };
   const switchPoint = view === undefined || view.restored ? undefined : missedSwitchPoint(group, view.logEpoch);
   return {
@@ -193,7 +192,7 @@ function lossOf(group: StorageGroupRecord, { copy, view, epoch }: Successor, for
     lastKept: { ...end, lsn: Math.min(end.lsn, switchPoint?.lsn ?? end.lsn) },
     hint: group.hint,
     cause: 'administrator',
-    ...(formatLevel >= neededLevel.forcedQuorum && { isQuorumForced: true }),
+    isQuorumForced: true,
     ...(switchPoint && { switchPoint }),
     ...(group.lossy && { earlierGaps: gapsUpTo(group.lossy) }),
   };

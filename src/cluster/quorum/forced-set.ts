@@ -4,7 +4,7 @@
  * The absent hosts may still form a majority of the old set, and go on raising epochs, versions and the incarnation of
  * their set. So incarnations are divided into terms. A forced set begins the next term, and no number of ordinary
  * changes gets there. A host adopts any set with a higher incarnation as soon as one vote names it, so an old host
- * leaves its own majority on first contact. Earlier releases do that too, which is why this needs no format level.
+ * leaves its own majority on first contact, whichever release it runs.
  */
 
 import type { VoteSet } from '../register/document-records.ts';

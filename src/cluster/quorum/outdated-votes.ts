@@ -2,15 +2,15 @@
  * Readmits votes that were rolled back to before a change of the set (V4 in docs/internals/failover-protocol.md). Such
  * a vote refuses every request, so no accept can heal it. The host does what Restore-ClusterVote would do.
  *
- * An empty vote is left to the administrator: it may be the mount point of a share that one host has not mounted.
+ * An empty vote is left to the administrator: it may be the mount point of a share that one host has not mounted. So
+ * is any vote of a register that needs a lift, in which a host changes nothing by itself.
  */
 import type { Clock } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
-import { formatLevelOf } from '../register/format-level.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import type { AcceptorReply } from '../votes/acceptor.ts';
+import { needsLift } from '../votes/needs-lift.ts';
 
 /** A vote also seems outdated while another host changes the set, which takes less time than this. */
 const OUTDATED_FOR_MS = 5_000;
@@ -40,7 +40,7 @@ export class OutdatedVotes {
 
   /** `document` has just been decided, so a majority responds without the outdated votes. */
   noteDecided(document: RegisterDocument): void {
-    if (this.#isAdmitting || formatLevelOf(document) < neededLevel.comparedVotes) return;
+    if (this.#isAdmitting || needsLift(document)) return;
     for (const [vote, { sinceMs, lastMs }] of this.#outdated) {
       if (lastMs - sinceMs >= OUTDATED_FOR_MS) return void this.#admit(vote);
     }

@@ -11,7 +11,7 @@ export interface ArchiveRecord {
   readonly region?: string;
   readonly accessKeyId?: string;
   readonly sealedSecret?: string;
-  /** The session token of temporary credentials. From format level 8 on. */
+  /** The session token of temporary credentials. */
   readonly sealedToken?: string;
   /** The archive's key, as hex digits before it was sealed. */
   readonly sealedKey: string;
@@ -19,7 +19,7 @@ export interface ArchiveRecord {
   readonly history: string;
   /** For how long every point in time can be restored. */
   readonly keepMs: number;
-  /** The interval between two drills; a week if absent. From format level 8 on. */
+  /** The interval between two drills; a week if absent. */
   readonly drillIntervalMs?: number;
   /** When this history began. */
   readonly sinceMs: number;

@@ -28,7 +28,7 @@ export interface RegisterValue {
   readonly document: RegisterDocument;
   /** The id of the last write, by proposer. */
   readonly writes: Readonly<Record<string, string>>;
-  /** The last branches that led to this value, oldest first. From format level 8 on, like `absent`. */
+  /** The last branches that led to this value, oldest first. */
   readonly branches?: readonly Branch[];
   /** Votes that have not responded since the last branch began. While there are any, the others are unverified. */
   readonly absent?: readonly string[];

@@ -70,7 +70,8 @@ export class ClusterWorld {
       await vote.reachedBy(identity, directLink).initialise(NO_BALLOT, undefined);
     await world.administer((document) => {
       assert(document === undefined);
-      const empty = { clusterId: 'c', version: 0, nodes: {}, storageGroups: {}, clusteredMailboxServers: {} };
+      const parts = { nodes: {}, storageGroups: {}, clusteredMailboxServers: {} };
+      const empty = { clusterId: 'c', version: 0, formatLevel: formatRange.highest, ...parts };
       return compose(empty, [
         (current) =>
           addStorageGroup(current, {

@@ -8,7 +8,7 @@
 import assert from 'node:assert/strict';
 import { parentPort, workerData } from 'node:worker_threads';
 import { sleep } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
+import { FIRST_LEVEL, HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { Decide } from '../register/register.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
@@ -30,11 +30,10 @@ const { first, last, renewals } = workerData as DuelOptions;
 const totals = { changed: 0, unknown: 0, never: 0, chained: 0 };
 export type DuelTotals = typeof totals;
 
-/** A vote of an earlier version ignores `chain`. */
-function ask(vote: MemoryVote, request: AcceptorRequest, isEarlier: boolean): AcceptorReply {
+function ask(vote: MemoryVote, request: AcceptorRequest): AcceptorReply {
   if (request.kind !== 'accept') return vote.ask(request);
   const { chain, ...plain } = request;
-  const reply = vote.ask(isEarlier || renewals === 'unpromised' ? plain : request);
+  const reply = vote.ask(renewals === 'unpromised' ? plain : request);
   if (reply.kind !== 'accepted' || chain === undefined) return reply;
   if (chain === 'continue') totals.chained++;
   return renewals === 'unpromised' ? { ...reply, isChained: true } : reply;
@@ -59,14 +58,13 @@ async function duel(seed: number): Promise<{ history: History; final: RegisterDo
     const acceptors = votes.map((vote) => {
       const link = new LossyLink(clock, random, { lossPercent, maxDelayMs: 1 + random.below(20) });
       links.push(link);
-      const isEarlier = seed % 8 === 0 && vote === votes[0];
-      return acceptorFrom(vote.name, identity, (request) => link.carry(() => ask(vote, request, isEarlier)));
+      return acceptorFrom(vote.name, identity, (request) => link.carry(() => ask(vote, request)));
     });
     const name = `P${index}`;
     return { name, register: new CasPaxosRegister({ acceptors, proposer: name, clock, random }) };
   });
-  // Every second duel compares the votes, skips ballots and begins branches.
-  const formatLevel = renewals ? neededLevel.chainedRenewals : neededLevel.comparedVotes - (seed % 2);
+  // Every second duel is on a register that needs a lift, so it neither skips ballots nor begins branches.
+  const formatLevel = renewals || seed % 2 === 0 ? HIGHEST_LEVEL : FIRST_LEVEL;
   const works = proposers.map(async ({ name, register }) => {
     for (let round = 0; round < (renewals ? 12 : 6); round++) {
       const operation = `${name}-${round}`;

@@ -74,7 +74,7 @@ export type AcceptorRequest = { readonly identity: AcceptorIdentity } & (
 
 export type AcceptorReply =
   | { readonly kind: 'promised'; readonly accepted: Accepted | undefined }
-  /** An earlier version ignores `chain`, and omits `isChained`. */
+  /** `isChained`: the vote has also promised the next ballot. */
   | { readonly kind: 'accepted'; readonly isChained?: boolean }
   | { readonly kind: 'refused'; readonly promised: Ballot }
   | { readonly kind: 'state'; readonly promised: Ballot; readonly accepted: Accepted | undefined }

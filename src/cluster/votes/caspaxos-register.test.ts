@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
 import { sleep } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { sampled } from '../../base/testing/sample.ts';
 import type { Decide } from '../register/register.ts';
@@ -109,6 +109,9 @@ async function twoWriters({ maxDelayMs, pauseMs }: { maxDelayMs: number; pauseMs
     });
     return new CasPaxosRegister({ acceptors, proposer, clock, random });
   });
+  // A proposer's first comparison waits for the silent vote.
+  for (const register of [...registers, ...registers])
+    await clock.until(register.change(applying('start'), { timeoutMs: 1_000 }));
   const seen = { failed: 0, longestMs: 0 };
   const work = registers.map(async (register, index) => {
     for (let round = 0; round < 30; round++) {
@@ -188,7 +191,7 @@ test('register: duelling proposers, lost and late messages, dying votes: every c
   assert(bites, `The faults bite: ${JSON.stringify(totals)}`);
 });
 
-test('V5: duelling renewals, some with a vote of an earlier version: one history', async () => {
+test('V5: duelling renewals: one history', async () => {
   const totals = await duels({ first: 1, last: sampled(200), renewals: 'sound' });
   assert(totals.chained > sampled(200) && totals.unknown > sampled(50), `The faults bite: ${JSON.stringify(totals)}`);
 });
@@ -204,7 +207,7 @@ function renewing(host: string): Decide {
   let lease = 0;
   return (document) => ({
     ...applying(host)(document),
-    formatLevel: neededLevel.chainedRenewals,
+    formatLevel: HIGHEST_LEVEL,
     nodes: { ...document?.nodes, [host]: { incarnation: 1, lease: ++lease } },
   });
 }

@@ -25,7 +25,6 @@ import { assert } from '../../base/assert.ts';
 import { Mutex } from '../../base/async/mutex.ts';
 import { backoffMs } from '../../base/async/retry.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
@@ -42,7 +41,6 @@ import {
   MAX_VOTE_WAIT_MS,
   MAX_WAITING_CHANGES,
 } from '../limits.ts';
-import { formatLevelOf } from '../register/format-level.ts';
 import type {
   ChangeOptions,
   ChangeOutcome,
@@ -167,7 +165,7 @@ export class CasPaxosRegister implements Register {
     this.#random = options.random;
   }
 
-  /** Below format level 8: this proposer has seen the vote go back, and no longer counts it. */
+  /** Before the lift: this proposer has seen the vote go back, and no longer counts it. */
   isExcluded(vote: string): boolean {
     return this.#acceptors.some(({ name, isExcluded }) => name === vote && isExcluded);
   }
@@ -271,7 +269,8 @@ export class CasPaxosRegister implements Register {
     if (!round.hasMajority) return round.isContested ? undefined : undecided(call, round.failures.join('; '));
     const highest = highestAccepted(round.yes);
     const read = highest && this.#read(highest);
-    const current = this.#guard.isEnabled ? await this.#compared(call, prepare) : read;
+    const isNew = read === undefined && !this.#guard.mayBranch;
+    const current = isNew ? undefined : await this.#compared(call, prepare);
     if (current === 'retry') return undefined;
     if (isProblem(current)) return undecided(call, current.message);
     if (current !== undefined && this.#holdsWriteOf(call, current))
@@ -291,7 +290,7 @@ export class CasPaxosRegister implements Register {
     if (comparison !== 'conclusive' && this.#isReplaced())
       return temporaryProblem('VotesChanged', 'the set of votes has changed');
     if (comparison === 'retry') return 'retry';
-    if (comparison === 'unverified' && !this.#hasSkipped) {
+    if (comparison === 'unverified' && this.#guard.mayBranch && !this.#hasSkipped) {
       this.#ballotCounter = this.#rules.skipAhead(this.#ballotCounter, this.#clock.wallMs());
       this.#hasSkipped = true;
       return 'retry';
@@ -301,7 +300,7 @@ export class CasPaxosRegister implements Register {
 
   #onRollback(vote: string): 'heal' | 'exclude' {
     this.#logger?.warn({ vote }, 'a vote was rolled back');
-    return this.#guard.isEnabled ? 'heal' : 'exclude';
+    return this.#guard.mayBranch ? 'heal' : 'exclude';
   }
 
   /**
@@ -410,8 +409,7 @@ export function ballotLeap(lostRounds: number): number {
 
 /** A vote that is absent must be compared when it returns, which only a prepare does (V2). */
 function mayChain(value: RegisterValue | undefined): boolean {
-  if (value === undefined || (value.absent?.length ?? 0) > 0) return false;
-  return formatLevelOf(value.document) >= neededLevel.chainedRenewals;
+  return value !== undefined && (value.absent?.length ?? 0) === 0;
 }
 
 function undecided(call: Call, reason: string): ChangeOutcome {

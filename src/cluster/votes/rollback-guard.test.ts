@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
 import { sleep } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
+import { FIRST_LEVEL, HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { MAX_BALLOT_COUNTER } from '../limits.ts';
@@ -38,8 +38,8 @@ async function openVotes(count = 3) {
       return { ...present(outcome.document, 'The register is formed'), tookMs: clock.monotonicMs() - startMs };
     };
     return {
-      write: (operation: string) =>
-        change((document) => ({ ...applying(operation)(document), formatLevel: neededLevel.comparedVotes })),
+      write: (operation: string, formatLevel = HIGHEST_LEVEL) =>
+        change((document) => ({ ...applying(operation)(document), formatLevel })),
       read: async () => Object.keys((await change(() => undefined)).nodes),
       /** Peeks for as long as one change may take. Another call has to drive the clock. */
       watch: () => {
@@ -157,4 +157,47 @@ test('rollback: skipping ahead: two branches from one snapshot get different ids
   const snapshot = skipAhead(skipAhead(5, nowMs), nowMs + 1);
   const ids = [2, 800, 5_000, 60_000, 3_600_000].map((laterMs) => skipAhead(snapshot, nowMs + laterMs));
   assert.equal(new Set(ids).size, ids.length);
+});
+
+test('before the lift: only the slowest vote has a decision: a read keeps it', async () => {
+  const { start, wait, vote } = await openVotes();
+  const writer = start('A');
+  await writer.write('x', FIRST_LEVEL);
+  await wait(SLOW_MS);
+  await writer.peek();
+  const snapshot = vote(2).stored;
+  vote(1).isUp = false;
+  await writer.write('y', FIRST_LEVEL);
+  await wait(2_000);
+  vote(1).isUp = true;
+  vote(2).restore(snapshot);
+  assert.deepEqual(await start('B').read(), ['x', 'y']);
+});
+
+test('before the lift: a vote is silent: a read writes the value back as it was, and its ballot does not skip', async () => {
+  const { start, vote } = await openVotes();
+  await start('A').write('x', FIRST_LEVEL);
+  const acceptedAt = (index: number) => decodeAcceptorState(present(vote(index).stored, 'It has a state')).accepted;
+  const before = acceptedAt(1);
+  vote(0).isUp = false;
+  assert.deepEqual(await start('B').read(), ['x']);
+  assert.equal(acceptedAt(1)?.value, before?.value);
+  assert.match(acceptedAt(1)?.ballot.proposer ?? '', /^B#/);
+  assert((acceptedAt(1)?.ballot.counter ?? 0) < 10);
+});
+
+test('before the lift: the stored value names an absent vote: the vote counts again when it returns', async () => {
+  const { start, wait, vote } = await openVotes();
+  await start('A').write('x');
+  vote(0).isUp = false;
+  await start('B').write('y', FIRST_LEVEL);
+  assert.deepEqual(valueAt(vote(1)).absent, ['vote0']);
+  await wait(SLOW_MS);
+  vote(0).isUp = true;
+  await start('C').read();
+  await wait(SLOW_MS);
+  await start('C').read();
+  await wait(SLOW_MS);
+  vote(1).isUp = false;
+  assert.deepEqual(await start('D', { timeoutMs: 5_000 }).read(), ['x', 'y']);
 });

@@ -1,18 +1,17 @@
 /**
- * Applies the rules of vote-comparison.ts to the rounds of one proposer, from format level 8 on.
+ * Applies the rules of vote-comparison.ts to the rounds of one proposer.
  *
  * The proposer compares the votes, because a witness or a file share cannot call the others. Healing needs no request
  * of its own: the next accept gives a rolled-back vote the newest promise and value. While the votes are trusted, a
  * round waits for nothing but a majority.
  */
 import type { Clock } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, type Problem } from '../../base/problem.ts';
-import { formatLevelOf } from '../register/format-level.ts';
 import type { RegisterValue } from '../register/register-value.ts';
 import { majorityOf } from '../register/vote-set.ts';
 import { type Accepted, type Ballot, compareBallots, highestAccepted } from './acceptor.ts';
+import { needsLift } from './needs-lift.ts';
 import { beginBranch, type ComparisonRules, compareBranches, type Fork, type HeldValue } from './vote-comparison.ts';
 import { type SurveyResponse, VoteSurvey } from './vote-survey.ts';
 import type { WatchedAcceptor } from './watched-acceptor.ts';
@@ -37,7 +36,7 @@ export type Comparison = 'conclusive' | 'unverified' | 'retry';
 
 export class RollbackGuard {
   readonly #options: RollbackGuardOptions;
-  #isEnabled = false;
+  #mayBranch = false;
   /**
    * The last known decision. It survives the rollback of a quorum disk, which has no other vote to be compared with.
    */
@@ -50,18 +49,21 @@ export class RollbackGuard {
     this.#options = options;
   }
 
-  /** Stays true: the format level only rises, and a rolled-back vote may show an earlier one. */
-  get isEnabled(): boolean {
-    return this.#isEnabled;
+  /**
+   * Whether ballots may skip and a branch may begin (V2). Before the lift, other proposers may drop branches from the
+   * value, unless it already has some. Stays true, because a rolled-back vote may show a value from before the lift.
+   */
+  get mayBranch(): boolean {
+    return this.#mayBranch;
   }
 
-  noteValue({ document }: RegisterValue): void {
-    this.#isEnabled ||= formatLevelOf(document) >= neededLevel.comparedVotes;
+  noteValue({ document, branches }: RegisterValue): void {
+    this.#mayBranch ||= !needsLift(document) || branches !== undefined;
   }
 
   /** The highest counter that the next ballot must exceed. */
   get highestCounter(): number {
-    if (!this.#isEnabled) return 0;
+    if (!this.#mayBranch) return 0;
     const promised = this.#options.acceptors.map((acceptor) => acceptor.promised.counter);
     return Math.max(this.#decided?.ballot.counter ?? 0, ...promised);
   }
@@ -132,7 +134,7 @@ export class RollbackGuard {
     const { value, forks } = compareBranches(newest, [...held, ...late]);
     for (const fork of forks) this.#logFork(fork);
     const silent = acceptors.map(({ name }) => name).filter((name) => !survey.hasHeard(name));
-    if (comparison === 'unverified') return beginBranch(value, ballot.counter, silent);
+    if (comparison === 'unverified' && this.#mayBranch) return beginBranch(value, ballot.counter, silent);
     return { ...value, absent: silent.filter((name) => newest.absent?.includes(name) && !returned.includes(name)) };
   }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
-import { neededLevel } from '../../base/format-levels.ts';
+import { FIRST_LEVEL, HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Announcements } from '../heartbeat/announcements.ts';
 import { LeaseWatcher, leaseMarkOf, readClock } from '../lease.ts';
 import { documentOf } from '../testing/documents.ts';
@@ -14,7 +14,7 @@ test('C18: heartbeats announce renewals that the register lacks: the grace perio
   const announcements = new Announcements({ host: 'B', clock, timing: defaultTiming });
   announcements.sendThrough({ announce: () => undefined, hearsEveryPeer: () => true, silentMs: () => 0 });
   const cache = new WatchCache({ announcements, acceptors: [], clock });
-  let stored = { ...documentOf(), formatLevel: neededLevel.announcements };
+  let stored = { ...documentOf(), formatLevel: HIGHEST_LEVEL };
   const watcher = new LeaseWatcher();
   let lease = 40;
   const poll = async (): Promise<'cached' | 'read'> => {
@@ -30,4 +30,14 @@ test('C18: heartbeats announce renewals that the register lacks: the grace perio
   assert.ok(watcher.stoodStillForMs(clock.monotonicMs()) >= defaultTiming.graceMs);
   stored = { ...stored, nodes: { ...stored.nodes, A: { incarnation: 3, lease } } };
   assert.deepEqual([await poll(), await poll()], ['read', 'cached'], 'a true renewal ends the polling');
+});
+
+test('C18: a register that needs a lift: the heartbeats get no summary, which a peer might discard', () => {
+  const clock = new ManualClock();
+  const announcements = new Announcements({ host: 'B', clock, timing: defaultTiming });
+  const cache = new WatchCache({ announcements, acceptors: [], clock });
+  cache.noteRead({ ...documentOf(), formatLevel: FIRST_LEVEL }, readClock(clock));
+  assert.equal(announcements.byHost.size, 0);
+  cache.noteRead({ ...documentOf(), formatLevel: HIGHEST_LEVEL }, readClock(clock));
+  assert.equal(announcements.own?.version, documentOf().version);
 });

@@ -5,13 +5,12 @@
  */
 import { crc32 } from '../../base/checksum.ts';
 import type { Clock } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { reasonToRead, withAnnouncedRenewals } from '../decisions/watch.ts';
 import type { Announced, Announcements } from '../heartbeat/announcements.ts';
 import { type ClockReading, elapsedMs, readClock } from '../lease.ts';
 import { MAX_BALLOT_LEAP } from '../limits.ts';
-import { formatLevelOf } from '../register/format-level.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
+import { needsLift } from './needs-lift.ts';
 import type { WatchedAcceptor } from './watched-acceptor.ts';
 
 export interface WatchCacheOptions {
@@ -109,7 +108,9 @@ export class WatchCache {
     const known = this.#cached;
     // Responses may overtake each other. An older version in response to a later request is a rollback.
     const isOvertaken = known && sent.monotonicMs < known.receivedMs && document.version < known.document.version;
-    if (isOvertaken === true || formatLevelOf(document) < neededLevel.announcements) return undefined;
+    if (isOvertaken === true) return undefined;
+    // Before the lift, a peer may discard heartbeats with a summary, and take the network for lost.
+    if (needsLift(document)) return undefined;
     this.#noteRefuted(document);
     const checksum = document === known?.document ? known.checksum : checksumOf(document);
     this.#cached = { document, checksum, sent, receivedMs: this.#options.clock.monotonicMs() };

@@ -1,7 +1,7 @@
 /**
  * One proposer's view of an acceptor: it adds timeouts, and remembers what the vote has confirmed. A vote that responds
- * from an older state than that was rolled back (C10, case 13). From format level 8 on it loses the proposer's trust
- * until it has been compared with the others. Below that level it does not count until it is admitted again.
+ * from an older state than that was rolled back (C10, case 13). It loses the proposer's trust until it has been
+ * compared with the others. If the proposer may not branch, the vote does not count until it is admitted again.
  *
  * Only confirmed replies prove a rollback: a vote may lag behind the others by any amount. A reply is compared with
  * what was confirmed before its request was *sent*, because replies may overtake each other.

@@ -13,12 +13,13 @@ import { makeLsn } from '../../base/lsn.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import { type LeaseHolder, readClock } from '../../cluster/lease.ts';
+import { reads } from '../../cluster/register/format-level.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import type { Journal } from '../../store/database/journal.ts';
 import type { RecordFormats } from '../../store/record-formats.ts';
 import { type Receipt, Receipts } from '../archive/receipts.ts';
 import type { CopyOptions } from '../copy-options.ts';
-import { checkMayWrite, readsLevel } from '../format-gate.ts';
+import { checkMayWrite } from '../format-gate.ts';
 import { replicationLimits } from '../limits.ts';
 import { AdaptivePoller } from '../maintenance/adaptive-poller.ts';
 import type { Shortage } from '../maintenance/disk-space-monitor.ts';
@@ -322,7 +323,7 @@ export class ActiveCopy implements Journal {
       return channel.close('this copy is not active, or the caller is an unknown copy');
     }
     const { formatLevel, logger } = this.#options;
-    if (!readsLevel(hello, formatLevel)) {
+    if (!reads(hello.formats, formatLevel)) {
       if (!this.#membership.hasSeen(copy))
         logger.error({ peer: copy, formatLevel }, 'a copy does not support the format level: update its host');
       this.#membership.noteSeen(copy);
@@ -348,7 +349,6 @@ export class ActiveCopy implements Journal {
       recent: this.#recent,
       progress: (host) => this.#progressFor(host),
       lossy: this.#options.lossy,
-      formatLevel,
       onAcknowledged: (follower) => this.#onAcknowledged(follower),
       onReceipt: (receipt) => {
         this.receipts.add(receipt);

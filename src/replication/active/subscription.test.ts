@@ -38,7 +38,6 @@ async function framesFor(log: TransactionLog): Promise<readonly SourceFrame[]> {
     recent: new RecentItems({ limitBytes: 1, uncommittedBytes: 1, endLsn: log.endLsn }),
     progress: () => progress,
     lossy: null,
-    formatLevel: 1,
     onAcknowledged: () => undefined,
     onHigherEpoch: () => undefined,
     onClosed: () => undefined,

@@ -6,7 +6,6 @@
 
 import { Signal } from '../../base/async/signal.ts';
 import { Throttle } from '../../base/async/throttle.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { epochOf } from '../../base/lsn.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { type Channel, frameLength } from '../../base/wire/network.ts';
@@ -41,7 +40,6 @@ export interface SubscriptionOptions extends Pick<CopyOptions, 'clock' | 'logger
   readonly progress: (host: string) => SourceProgress;
   /** The last failover that may have lost records. */
   readonly lossy: LossyEpoch | null;
-  readonly formatLevel: number;
   readonly onAcknowledged: (subscription: Subscription) => void;
   readonly onReceipt?: (receipt: Receipt) => void;
   readonly onHigherEpoch: (epoch: number) => void;
@@ -135,7 +133,7 @@ export class Subscription {
     this.#sentGeneration = place?.generation ?? log.firstGeneration;
     const isSetBack = lossy?.isSetBack === true && epochOf(common) < lossy.epoch;
     const end = { commonLsn: common, chain: place?.chain ?? 0, isSetBack };
-    channel.send(encodeSourceFrame({ type: 'start', epoch, ...end, canCompare: this.#canCompare }));
+    channel.send(encodeSourceFrame({ type: 'start', epoch, ...end, canCompare: true }));
     if (isFresh) await this.#sendFirstFile();
     return true;
   }
@@ -143,11 +141,7 @@ export class Subscription {
   #sendSeedNeeded(reason: string): void {
     const { channel, epoch } = this.#options;
     const isUndisputed = this.#isUndisputed();
-    channel.send(encodeSourceFrame({ type: 'seed-needed', epoch, reason, isUndisputed, canCompare: this.#canCompare }));
-  }
-
-  get #canCompare(): boolean {
-    return this.#options.formatLevel >= neededLevel.rollbacks;
+    channel.send(encodeSourceFrame({ type: 'seed-needed', epoch, reason, isUndisputed, canCompare: true }));
   }
 
   /**

@@ -99,7 +99,7 @@ export class ArchiveMaintenance {
 
   async #doWhatIsDue(): Promise<void> {
     const { clock, limits } = this.#sending;
-    if (this.#sending.hasBranches() && !(await this.#sender.isOnLiveBranch())) return;
+    if (!(await this.#sender.isOnLiveBranch())) return;
     const survey = await this.#survey();
     const agesMs = this.#agesOf(survey.bases);
     if (isBaseDue(survey, this.#schedule)) return this.#takeBase(survey);
@@ -144,8 +144,7 @@ export class ArchiveMaintenance {
   }
 
   #agesOf(bases: readonly Base[]): number[] {
-    const { clock, servedMs, hasBranches } = this.#sending;
-    if (!hasBranches()) return bases.map(({ takenMs }) => clock.wallMs() - takenMs);
+    const { clock, servedMs } = this.#sending;
     return this.#ages.of(bases, { monotonicMs: clock.monotonicMs(), servedMs: servedMs() });
   }
 
@@ -214,9 +213,7 @@ export class ArchiveMaintenance {
   get #forkFailure(): string {
     const state =
       'A restore would follow another branch: the archive ends with records that this cluster does not have';
-    const next = this.#sending.hasBranches()
-      ? 'The archive starts a new branch by itself. Run Test-Archive again when Get-Archive shows its base'
-      : 'Run Disable-Archive and Enable-Archive to start a new history';
+    const next = 'The archive starts a new branch by itself. Run Test-Archive again when Get-Archive shows its base';
     return `${state}, as after a revert to snapshots. ${next}.`;
   }
 

@@ -53,9 +53,6 @@ export interface Sending extends ArchivedCopy {
   readonly fork: Fork | undefined;
   /** The folder of that branch. */
   readonly stream: Archive;
-  /** Whether the cluster's format level allows branches, and checksums and clock readings in names. */
-  readonly hasBranches: () => boolean;
-  readonly hasReceipts: () => boolean;
   readonly limits: ArchiveLimits;
 }
 

@@ -6,7 +6,6 @@
 import { pollUntil } from '../../base/async/poll.ts';
 import { towardsNextTick } from '../../base/async/ticks.ts';
 import type { Cancel } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
 import { quarantineAbandoned } from './abandoned-log.ts';
 import type { Archive } from './archive.ts';
@@ -214,8 +213,6 @@ export class CopyArchiving {
       root,
       fork,
       stream: branchOf(root, fork?.number ?? 0),
-      hasBranches: () => setup.formatLevel() >= neededLevel.archiveBranches,
-      hasReceipts: () => setup.formatLevel() >= neededLevel.archiveReceipts,
       limits: setup.limits ?? archiveLimits,
     };
     const onFork = (newer: Fork): void => {

@@ -125,10 +125,10 @@ export class LogSender {
 
   /** A recent list has shown nothing unusual, and the same active copy has served since. */
   get #isSteady(): boolean {
-    const { clock, limits, files, role, hasReceipts } = this.#sending;
+    const { clock, limits, files, role } = this.#sending;
     const { activeLsn, activeEpoch, mayBeReplaced = false } = role() ?? {};
     const listed = this.#listed;
-    if (listed === undefined || !hasReceipts() || this.#isUnknown || this.#isHeldBack) return false;
+    if (listed === undefined || this.#isUnknown || this.#isHeldBack) return false;
     if (activeLsn === undefined || mayBeReplaced || listed.epoch !== activeEpoch) return false;
     const hasLog = files.isOpen && files.log.firstReadableLsn <= (this.#archivedLsn ?? 0);
     return hasLog && clock.monotonicMs() - listed.atMs < limits.listIntervalMs;
@@ -197,8 +197,8 @@ export class LogSender {
   }
 
   get #hasOtherLog(): boolean {
-    const { files, hasBranches } = this.#sending;
-    return hasBranches() && files.isOpen && files.log !== this.#comparedLog;
+    const { files } = this.#sending;
+    return files.isOpen && files.log !== this.#comparedLog;
   }
 
   #isDue(role: CopyRole | undefined): role is CopyRole {
@@ -207,10 +207,9 @@ export class LogSender {
   }
 
   async #lookAndSend(): Promise<boolean> {
-    const { clock, limits, hasBranches } = this.#sending;
+    const { clock, limits } = this.#sending;
     let hasOtherSent = clock.monotonicMs() - this.#receiptMs < limits.turnMs;
-    if (await this.#needsList())
-      hasOtherSent = (await (hasBranches() ? this.#look() : this.#lookByLsn())) || hasOtherSent;
+    if (await this.#needsList()) hasOtherSent = (await this.#look()) || hasOtherSent;
     if (this.#isHeldBack) return false;
     if (this.#archivedLsn === undefined && this.#sending.role()?.epoch !== undefined) return this.#beginAgain();
     const role = this.#sending.role();
@@ -285,22 +284,6 @@ export class LogSender {
     return conflict ?? foreign.find(({ lastLsn }) => epochOf(lastLsn) >= lossEpoch);
   }
 
-  /** The variant of `#look` for format levels below 8, which compares only LSNs. */
-  async #lookByLsn(): Promise<boolean> {
-    const { stream } = this.#sending;
-    const known = this.#archivedLsn;
-    const fromLsn = known === undefined ? await this.#newestBaseLsn() : known + 1;
-    const batches = await Array.fromAsync(listBatches(stream, fromLsn));
-    const log = await withLog(this.#sending, ({ epochEnds, firstReadableLsn }) => ({ epochEnds, firstReadableLsn }));
-    // A lossy takeover may have cut this log, and a seed or a full disk its beginning.
-    const stretches = [...(known === undefined ? [] : [{ afterLsn: -1, lastLsn: known }]), ...batches];
-    const lsn = stretches.reduce((best, stretch) => Math.max(best, sharedEnd(log, stretch) ?? -1), -1);
-    this.#remember(batches);
-    this.#archivedLsn = lsn < 0 ? undefined : lsn;
-    if (lsn >= 0) this.#backlog.forgetUpTo(lsn);
-    return known !== undefined && lsn > known;
-  }
-
   /** The LSN of the newest base that belongs to this log. Earlier batches need not be listed. */
   async #newestBaseLsn(): Promise<number> {
     const bases = await listBases(this.#sending.stream);
@@ -357,12 +340,12 @@ export class LogSender {
     if (content === undefined) return undefined;
     const { bytes, lastLsn, chain } = content;
     const reading = { sender: this.#id, monotonicMs: now.monotonicMs, notBeforeMs: notBeforeMs(lastLsn) };
-    const proof = this.#sending.hasBranches() && { chain, clock: reading };
+    const proof = { chain, clock: reading };
     const batch = newBatch(stream, { afterLsn, lastLsn, sentMs: now.wallMs, sizeBytes: bytes.length, ...proof });
     await stream.put(batch.name, bytes);
     this.#remember([batch]);
     const receipt = { place: stream.placeOf(batch.name), sizeBytes: batch.sizeBytes };
-    if (this.#sending.hasReceipts()) this.#sending.role()?.receipts?.announce(receipt);
+    this.#sending.role()?.receipts?.announce(receipt);
     return batch;
   }
 

@@ -46,8 +46,7 @@ export class BaseAges {
 
 /**
  * Counts the oldest bases that can be removed. The newest base before the retention period stays, because restoring to
- * the start of the period needs it. As many bases as the period has intervals stay too, whatever their ages, because
- * below format level 8 the ages come from the wall clock.
+ * the start of the period needs it. As many bases as the period has intervals stay too, whatever their ages.
  */
 export function countExpired(bases: readonly Base[], { keepMs, baseIntervalMs, agesMs, current }: Retention): number {
   const firstWithin = agesMs.findIndex((ageMs) => ageMs < keepMs);

@@ -22,7 +22,7 @@ export interface Batch {
   readonly sentMs: number;
   /** The size of the sealed object. */
   readonly sizeBytes: number;
-  /** The checksum of its last record. This and `clock` are written from format level 8 on. */
+  /** The checksum of its last record. A stored batch may lack this and `clock`. */
   readonly chain?: number;
   readonly clock?: SenderClock;
 }
@@ -44,7 +44,7 @@ export interface Base {
   /** The LSN at the start of the log file that holds `lsn`. A copy needs that whole file. */
   readonly logFromLsn: number;
   readonly sizeBytes: number;
-  /** The storage group's time in service when it was taken. Written from format level 8 on. */
+  /** The storage group's time in service when it was taken. Absent if that was not known. */
   readonly servedMs?: number;
 }
 

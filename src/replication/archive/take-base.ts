@@ -42,7 +42,7 @@ export async function takeBase(sending: Sending, order: BaseRequest): Promise<Ba
   order.checkWanted();
   const releaseLog = files.backups.hold(files.committedLsn - 1);
   const takenMs = Math.floor(clock.wallMs());
-  const servedMs = sending.hasBranches() ? sending.servedMs() : null;
+  const servedMs = sending.servedMs();
   let snapshot: SeedSnapshot | undefined;
   try {
     snapshot = await files.takeSnapshot();

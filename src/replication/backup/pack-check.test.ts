@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
 import { crc32 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
-import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage } from '../../store/testing/store-world.ts';
 import { PackCheck } from './pack-check.ts';
 
@@ -16,7 +15,7 @@ function check(pack: Buffer): void {
 }
 
 test('pack check: a large message has not come to its end: that is no damage, and a pack that was cut is', async () => {
-  const { store, device, database } = makeWorld({ journal: new MemoryJournal({ formatLevel: 4 }) });
+  const { store, device, database } = makeWorld();
   await makeMailbox(store, ADA);
   const { bytes } = newMessage('x'.repeat(500_000));
   const read = async (offset: number, length: number): Promise<Buffer> => {

@@ -29,7 +29,5 @@ function neededByActive(files: CopyFiles, follower: Pick<Follower, 'state'> | un
   const { following = false, progress = null } = follower?.state ?? {};
   if (!following || progress === null || !files.isOpen) return 0;
   const { firstGeneration } = progress;
-  // An active copy of an earlier version does not say what it keeps.
-  if (firstGeneration === null) return files.committedLsn;
   return files.log.closedFiles.find(({ generation }) => generation >= firstGeneration)?.lastLsn ?? files.endLsn;
 }

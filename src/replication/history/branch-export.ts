@@ -29,7 +29,7 @@ const fileFields = {
   createdMs: b.added(b.varint, 0),
 };
 const exportFile = b.struct(fileFields);
-/** `properties`: as JSON. A copy below format level 8 cannot read them, and has no collections. */
+/** `properties`: as JSON. */
 const collectionFile = b.struct({ ...fileFields, properties: b.added(b.string, '') });
 const CRC_BYTES = 4;
 const FILE_NAME = /^mail-\d{8}\.bin$/;

@@ -4,7 +4,6 @@
  * snapshot: every start begins unverified.
  */
 import { scaledMs } from '../../base/async/timeout-scale.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
@@ -40,7 +39,7 @@ export interface HeldFork extends ForkNote {
 export class CopyHistory {
   readonly #options: CopyHistoryOptions;
   readonly #note: CommitMarker;
-  /** Whether the cluster's format level allows the commit marker (commit-marker.ts). */
+  /** The commit marker (commit-marker.ts) is written once this copy has been active, or has followed another. */
   #keepsNote = false;
   #verifiedEpoch = 0;
   /** The end of the active copy's log when this copy connected: everything that it ever acknowledged is before it. */
@@ -94,7 +93,7 @@ export class CopyHistory {
 
   activated(grant: ActivationGrant): void {
     this.#grant = grant;
-    this.#keepsNote = grant.formatLevel >= neededLevel.rollbacks;
+    this.#keepsNote = true;
     this.#target = undefined;
     this.#verifiedEpoch = grant.epoch;
   }
@@ -117,10 +116,10 @@ export class CopyHistory {
   }
 
   /** Called when a connection to an active copy begins, just before the log is cut to their common point. */
-  continuing(commonLsn: number, canCompare: boolean): void {
+  continuing(commonLsn: number): void {
     const [verifiedEpoch, committedLsn] = [this.verifiedEpoch, this.#committedLsn];
     this.reset();
-    this.#keepsNote = canCompare;
+    this.#keepsNote = true;
     this.#committedLsn = Math.min(committedLsn, commonLsn);
     this.#verifiedEpoch = verifiedEpoch;
   }

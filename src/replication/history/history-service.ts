@@ -1,11 +1,10 @@
 /**
- * The service by which copies compare their logs, from format level 8 on. Every copy responds, whether it is active or
- * not, and no request changes anything. This file has the methods and the responding end.
+ * The service by which copies compare their logs. Every copy responds, whether it is active or not, and no request
+ * changes anything. This file has the methods and the responding end.
  */
 import * as v from 'valibot';
 import * as b from '../../base/binary.ts';
 import type { Clock } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import { BYTES, type Checked, defineMethod, handler, handlersOf } from '../../base/wire/method.ts';
 import type { Channel } from '../../base/wire/network.ts';
@@ -46,7 +45,6 @@ export const logBatch = b.list(b.struct({ isHeader: b.boolean, bytes: b.bytes })
 const common = {
   callers: ['mailbox'],
   timeoutMs: replicationLimits.historyRequestMs,
-  level: neededLevel.rollbacks,
 } as const;
 
 export const historyMethods = {

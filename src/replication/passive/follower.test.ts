@@ -33,11 +33,11 @@ function copyThatFails(failure: Problem): FollowedCopy {
   };
 }
 
-const START: SourceFrame = { type: 'start', epoch: EPOCH, commonLsn: 5, chain: 0, isSetBack: false, canCompare: false };
+const START: SourceFrame = { type: 'start', epoch: EPOCH, commonLsn: 5, chain: 0, isSetBack: false, canCompare: true };
 
-/** Below format level 8 nothing is compared. tests/scenarios/rollback.test.ts covers the rest. */
+/** Nothing is in doubt. tests/scenarios/rollback.test.ts covers the comparison. */
 const history: FollowerOptions['history'] = {
-  isDoubtful: () => assert.fail('compared'),
+  isDoubtful: async () => false,
   examine: () => assert.fail('compared'),
   continuing: () => undefined,
   noteProgress: () => undefined,

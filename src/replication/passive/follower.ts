@@ -252,7 +252,7 @@ export class Follower {
         return this.#acknowledgeWhenDurable(channel, frame.epoch, copy.endLsn);
       }
       case 'seed-needed':
-        if (frame.canCompare) await this.#whileBeginning(this.#examine(host, frame.epoch));
+        await this.#whileBeginning(this.#examine(host, frame.epoch));
         throw this.#needSeed({ source: host, reason: frame.reason, isUndisputed: frame.isUndisputed });
       case 'archived':
         return this.receipts.add(frame);
@@ -289,12 +289,12 @@ export class Follower {
     await run;
   }
 
-  async #begin(host: string, { epoch, canCompare, ...end }: Extract<SourceFrame, { type: 'start' }>): Promise<void> {
+  async #begin(host: string, { epoch, ...end }: Extract<SourceFrame, { type: 'start' }>): Promise<void> {
     const { copy, history } = this.#options;
     await copy.storeEpoch(epoch);
-    if (canCompare && (await history.isDoubtful(end))) await this.#examine(host, epoch, end.commonLsn);
+    if (await history.isDoubtful(end)) await this.#examine(host, epoch, end.commonLsn);
     if (this.#stopped) return;
-    history.continuing(end.commonLsn, canCompare);
+    history.continuing(end.commonLsn);
     await copy.continueFrom(end);
   }
 

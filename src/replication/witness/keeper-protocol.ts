@@ -4,7 +4,6 @@
  */
 import * as v from 'valibot';
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { BYTES, defineMethod } from '../../base/wire/method.ts';
 import type { EndpointName } from '../../base/wire/network.ts';
 import { count } from '../../base/wire/schemas.ts';
@@ -36,7 +35,6 @@ export const entryList = b.list(b.bytes);
 const common = {
   callers: ['mailbox'],
   timeoutMs: replicationLimits.historyRequestMs,
-  level: neededLevel.witnessLog,
 } as const;
 
 /** Every method but `create` fails with Problem('WitnessLogMissing' | 'WitnessLogDamaged') if the log is unusable. */

@@ -116,7 +116,7 @@ export class SimulatedClient {
     }
   }
 
-  /** Makes one attempt. A cluster whose format level is too low for scripts runs without one. */
+  /** Makes one attempt. If that fails, the run has no script. */
   async setScript(): Promise<void> {
     const active = await this.finder.whenActive(ASK_TIMEOUT_MS);
     const script = { owner: ADDRESS, name: 'main', text: SCRIPT, isActive: true };

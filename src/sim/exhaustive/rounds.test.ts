@@ -5,16 +5,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
-import { neededLevel } from '../../base/format-levels.ts';
+import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { next } from '../../cluster/register/failover/changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { encodeRegisterValue, parseRegisterValue } from '../../cluster/register/register-value.ts';
+import { majorityOf } from '../../cluster/register/vote-set.ts';
 import { ManualClock } from '../../cluster/testing/manual-clock.ts';
 import { type AcceptorReply, type AcceptorRequest, acceptorFrom } from '../../cluster/votes/acceptor.ts';
 import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
 import { ballotLeap, CasPaxosRegister } from '../../cluster/votes/caspaxos-register.ts';
+import { type ComparisonRules, comparisonRules } from '../../cluster/votes/vote-comparison.ts';
 import { initialWorld } from './model.ts';
 import { beginAttempt, beginCall, deliver, giveUpRound, IDENTITY, isSettled, learn, type Machine } from './rounds.ts';
 import { productionRules } from './rules.ts';
@@ -67,8 +69,13 @@ interface Ended {
 async function inEarnest(seed: number, calls: readonly HostIndex[]): Promise<Ended[]> {
   const values = new ValueTree();
   const first = firstVote(values);
-  // The steps have no clock, so they let any majority suffice. That is the register before it compares votes.
-  const document = { ...values.document(0), formatLevel: neededLevel.comparedVotes - 1 };
+  // The steps have no clock, so they let the first majority suffice. They draw ballots like a register before the lift.
+  const rules: ComparisonRules = {
+    ...comparisonRules,
+    isConclusive: () => true,
+    newestValue: (held, count) => comparisonRules.newestValue(held.slice(0, majorityOf(count)), count),
+  };
+  const document = { ...values.document(0), formatLevel: FIRST_LEVEL };
   const accepted = first.accepted && { ...first.accepted, value: encodeRegisterValue({ document, writes: {} }) };
   const votes: AcceptorState[] = VOTES.map(() => ({ ...first, accepted }));
   const clock = new ManualClock();
@@ -84,7 +91,7 @@ async function inEarnest(seed: number, calls: readonly HostIndex[]): Promise<End
         return fate === 'reply lost' ? Promise.reject(lost()) : Promise.resolve(reply);
       };
     const acceptors = VOTES.map((name, vote) => acceptorFrom(name, IDENTITY, ask(vote)));
-    return new CasPaxosRegister({ acceptors, proposer: HOSTS[host], clock, random: new SeededRandom(seed) });
+    return new CasPaxosRegister({ acceptors, proposer: HOSTS[host], clock, rules, random: new SeededRandom(seed) });
   });
   const ended: Ended[] = [];
   for (const host of calls) {

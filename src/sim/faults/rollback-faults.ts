@@ -2,10 +2,8 @@
  * Machines that are reverted to a snapshot, without notice to the product (C15 to C17, N21). Each fault takes the
  * snapshot at its beginning and reverts at its end, so a short one stays within the age of the hint.
  */
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Random } from '../../base/random.ts';
 import { UNVERIFIED_EPOCH_SKIP } from '../../cluster/limits.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { allCheckers } from '../checkers/all.ts';
 import type { SimulatedHost } from '../host/simulated-host.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
@@ -50,8 +48,7 @@ export const rollbackFaults = {
    * rolled back'.
    */
   'machine rolled back': (cluster, random) => {
-    const document = cluster.register.chosen();
-    if (document === undefined || formatLevelOf(document) < neededLevel.rollbacks) return nothing;
+    if (cluster.register.chosen() === undefined) return nothing;
     const host = anyHost(cluster, random);
     const revert = snapshotMachine(cluster, host);
     return () => {

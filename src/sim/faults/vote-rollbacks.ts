@@ -7,10 +7,8 @@
  */
 
 import { present } from '../../base/assert.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Random } from '../../base/random.ts';
 import { DAY_MS } from '../../base/units.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { compareBallots, NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import { decodeAcceptorState } from '../../cluster/votes/acceptor-codec.ts';
 import type { AcceptorState } from '../../cluster/votes/acceptor-state.ts';
@@ -27,9 +25,7 @@ const READMISSION_LIMIT_MS = 8_000;
 export const voteRollbacks = {
   'vote rolled back': (cluster, random) => {
     const name = oneOf(random, cluster.votes);
-    const document = cluster.register.chosen();
-    const heals = document !== undefined && formatLevelOf(document) >= neededLevel.comparedVotes;
-    if (!heals || cluster.hasMovingVotes || cluster.etcd !== undefined) return nothing;
+    if (cluster.register.chosen() === undefined || cluster.hasMovingVotes || cluster.etcd !== undefined) return nothing;
     const putBack = snapshotVote(cluster, name);
     const host = cluster.hosts.find((each) => each.name === name);
     const isWithMemory = random.below(2) === 0;

@@ -50,7 +50,6 @@ export function portedCopy(options: PortedCopyOptions): { copy: SimulatedCopy; c
     hostOf(name),
     process,
     (history) => ports.wrapArchive?.(history, options.disk) ?? history,
-    ports.archiveLevel,
   );
   const pipe = { time, service: options.service, copy: process };
   const piped = new PipedRequests({ ...pipe, requests: options.requests });

@@ -3,7 +3,6 @@
  * its answer each take time. A dead or paused process sends nothing, but its earlier requests still arrive.
  */
 import { present } from '../../base/assert.ts';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { Archive } from '../../replication/archive/archive.ts';
@@ -60,15 +59,10 @@ export class SimulatedArchive {
     this.store = new MemoryStore(new MachineClock(time, { drift: 0, startMs: 0 }).of(new SimulatedProcess('store')));
   }
 
-  /** The setup for a copy's process. `wrap` and `formatLevel` are for planted bugs. */
-  setupFor(
-    machine: string,
-    process: SimulatedProcess,
-    wrap: (history: Archive) => Archive,
-    formatLevel = HIGHEST_LEVEL,
-  ): ArchiveSetup {
+  /** The setup for a copy's process. `wrap` is for planted bugs. */
+  setupFor(machine: string, process: SimulatedProcess, wrap: (history: Archive) => Archive): ArchiveSetup {
     const history = wrap(this.historyIn(this.#link(machine, process)));
-    return { ...this.options, history: HISTORY, formatLevel: () => formatLevel, open: () => history };
+    return { ...this.options, history: HISTORY, open: () => history };
   }
 
   historyIn(store: ObjectStore): Archive {

@@ -1,6 +1,5 @@
 /** Planted bugs in writing the archive. Each sits between a copy and its stream. */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { epochOf } from '../../base/lsn.ts';
 import { isProblem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
@@ -92,6 +91,18 @@ const expiresByDate = inStreams((stream) => ({
   },
 }));
 
+const ignoresForeignBatches = inStreams((stream, disk) => ({
+  async *list(...range) {
+    const { records } = readLog(disk);
+    const isOwn = ({ lastLsn, chain }: Batch): boolean =>
+      lastLsn < (records[0]?.lsn ?? 0) || records.some(({ lsn, crc }) => lsn === lastLsn && crc === chain);
+    for await (const listed of stream.list(...range)) {
+      const batch = batchNamed(`/${listed.name}`);
+      if (batch === undefined || isOwn(batch)) yield listed;
+    }
+  },
+}));
+
 const common = { hasArchive: true, mode: 'sync', budgetSeeds: 20 } as const;
 
 export const archiveBugs: readonly PlantedBug[] = [
@@ -146,11 +157,11 @@ export const archiveBugs: readonly PlantedBug[] = [
   },
   {
     ...common,
-    name: 'archive compared by LSN alone',
-    what: 'a sender compares archived records by LSN only, and ignores those that its log lacks',
+    name: 'foreign batches ignored',
+    what: 'a sender ignores archived records that its log lacks',
     breaks: 'A1',
     faults: ['move', 'all rolled back'],
     register: 'votes',
-    ports: { archiveLevel: neededLevel.archive },
+    ports: ignoresForeignBatches,
   },
 ];

@@ -56,7 +56,7 @@ export const likelySeeds: Readonly<Record<string, number>> = {
   'refused batch counts as archived': 2,
   'batch dated by the wall clock alone': 3,
   'bases expire by their dates': 9,
-  'archive compared by LSN alone': 5,
+  'foreign batches ignored': 5,
   'failed sync tried again': 6,
   'lease from receipt': 3,
   'does not step down': 3,

@@ -15,8 +15,8 @@ import { altered, type BugPorts } from '../bug-ports.ts';
 import type { PlantedBug } from './planted-bug.ts';
 import { rewrittenGroups } from './register-changes.ts';
 
-/** Wraps the channels on which a passive copy follows. In these runs a copy opens no others. */
-function asTarget(wrap: (channel: Channel) => Channel): BugPorts {
+/** Wraps the channels that a copy opens. Without a rollback, it only opens them to follow. */
+export function asTarget(wrap: (channel: Channel) => Channel): BugPorts {
   const wrapNetwork = (network: Network): Network =>
     altered(network, { connect: async (endpoint, timeoutMs) => wrap(await network.connect(endpoint, timeoutMs)) });
   return { wrapNetwork };

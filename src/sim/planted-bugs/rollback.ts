@@ -1,8 +1,19 @@
 /** Planted bugs in the handling of copies that were rolled back to a snapshot. */
-import { neededLevel } from '../../base/format-levels.ts';
+
+import type { Channel } from '../../base/wire/network.ts';
 import { MAX_EPOCH } from '../../cluster/limits.ts';
 import { altered } from '../bug-ports.ts';
 import type { PlantedBug } from './planted-bug.ts';
+import { asTarget } from './replication.ts';
+
+/** Changes the signature in the description of an active copy, which alone has `lossyEpoch`. */
+function seesOtherStream(channel: Channel): Channel {
+  const alter = (bytes: Buffer): Buffer => {
+    if (!bytes.includes('"lossyEpoch":')) return bytes;
+    return Buffer.from(bytes.toString('latin1').replace(/(?<="signature":")./, '-'), 'latin1');
+  };
+  return altered(channel, { onFrame: (handler) => channel.onFrame((bytes) => handler(alter(bytes))) });
+}
 
 const world = { faults: ['machine rolled back'], mode: 'sync', budgetSeeds: 60 } as const;
 
@@ -38,13 +49,8 @@ export const rollbackBugs: readonly PlantedBug[] = [
     faults: ['majority rolled back'],
     register: 'votes',
     name: 'fork not looked for',
-    what: 'a returning copy follows, or is reseeded, without checking whether the history has forked',
+    what: "a returning copy takes the active copy's history for another log stream, and so finds no fork",
     breaks: 'C17',
-    ports: {
-      wrapControl: (control) =>
-        altered(control, {
-          activate: (grant) => control.activate({ ...grant, formatLevel: neededLevel.rollbacks - 1 }),
-        }),
-    },
+    ports: asTarget(seesOtherStream),
   },
 ];

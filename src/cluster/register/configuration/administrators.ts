@@ -3,8 +3,7 @@
  * host, even while no copy serves. The cluster's token is not an administrator, and keeps working after any removal.
  * Changes are serialised: if two administrators remove each other at once, the second is refused.
  *
- * Domain administrators are stored in a separate field. An earlier version would ignore their binding and give them the
- * whole cluster; this way it does not see them at all.
+ * Domain administrators are stored in a separate field, so that code which ignores their binding does not see them.
  */
 
 import { MAX_ADMINISTRATORS, MAX_DOMAIN_ADMINISTRATORS, MAX_SECURITY_KEYS } from '../../limits.ts';

@@ -3,12 +3,10 @@
  * that take partial settings keep the values that are not given.
  */
 
-import { neededLevel } from '../../../base/format-levels.ts';
 import { hostOf } from '../../copy-name.ts';
 import { MAX_NODES } from '../../limits.ts';
 import { next, withGroup } from '../failover/changes.ts';
 import { holdersThroughLog } from '../failover/witness-log.ts';
-import { formatLevelOf } from '../format-level.ts';
 import {
   type ClusteredMailboxServerRecord,
   type CopyTraits,
@@ -291,7 +289,7 @@ export function setPostmaster(
   address: string | undefined,
   guid?: string,
 ): Changed {
-  const bound = guid !== undefined && formatLevelOf(document) >= neededLevel.postmasterGuid && { postmasterGuid: guid };
+  const bound = guid !== undefined && { postmasterGuid: guid };
   return changeServer(document, server, ({ postmaster: _address, postmasterGuid: _guid, ...record }) =>
     address === undefined ? record : { ...record, postmaster: address, ...bound },
   );

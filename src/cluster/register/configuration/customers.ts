@@ -2,12 +2,10 @@
  * Stores the customer of each domain. A domain with an administrator always has one, and keeps it when the
  * administrator leaves.
  *
- * Below format level 9 nothing is stored, and customers are inferred from the administrators. From that level on, the
- * first change of an administrator or a customer stores the inferred ones, so an upgrade moves no boundary.
+ * If a register has no customers, they are inferred from the administrators. The first change of an administrator or a
+ * customer stores the inferred ones, so it moves no boundary.
  */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { MAX_CUSTOMER_LENGTH } from '../../limits.ts';
-import { formatLevelOf } from '../format-level.ts';
 import { member, type RegisterDocument } from '../register-document.ts';
 
 type Customers = NonNullable<RegisterDocument['domainCustomers']>;
@@ -32,9 +30,8 @@ function inferredCustomers(administrators: Administrators): Customers {
   return Object.fromEntries(customers);
 }
 
-/** The field for a change of `document` to these administrators. Empty below format level 9. */
+/** The field for a change of `document` to these administrators. */
 export function customersWith(document: RegisterDocument, administrators: Administrators): CustomerFields {
-  if (formatLevelOf(document) < neededLevel.customers) return {};
   let customers = customersOf(document);
   for (const [name, { domains = [] }] of Object.entries(administrators)) {
     const unassigned = domains.filter((domain) => member(customers, domain) === undefined);

@@ -1,7 +1,6 @@
 /**
- * From format level 5 on, the register describes what all hosts share: accepted domains, storage groups with their
- * ports, and network settings. A host's file caches this for its start, and supplies what the register does not have
- * yet.
+ * The register describes what all hosts share: accepted domains, storage groups with their ports, and network
+ * settings. A host's file caches this for its start, and supplies what the register does not have yet.
  */
 
 import { neededLevel } from '../../../base/format-levels.ts';
@@ -40,7 +39,7 @@ export function setDomainLimits(document: RegisterDocument, domain: string, limi
 /** `ports`: by host. Those of other hosts stay. */
 export function setPorts(document: RegisterDocument, storageGroup: string, ports: Ports): Changed {
   const group = member(document.storageGroups, storageGroup);
-  if (group === undefined || !describesCluster(document)) return undefined;
+  if (group === undefined) return undefined;
   const storageGroups = {
     ...document.storageGroups,
     [storageGroup]: { ...group, ports: { ...group.ports, ...ports } },

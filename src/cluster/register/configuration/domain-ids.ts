@@ -2,11 +2,9 @@
  * A domain name can pass from one customer to another, so each addition of a domain gets a new id. Whatever outlives
  * the domain (removed mailboxes, audit entries) records that id, and the next owner does not see it.
  *
- * A domain from below format level 8, or from the plan of a new cluster, has the id ORIGINAL_DOMAIN, and so has all
- * data without a recorded id. The upgrade therefore rewrites nothing.
+ * A domain without an entry, such as one from the plan of a new cluster, has the id ORIGINAL_DOMAIN, and so has all
+ * data without a recorded id.
  */
-import { neededLevel } from '../../../base/format-levels.ts';
-import { formatLevelOf } from '../format-level.ts';
 import { type DomainIdentity, member, type RegisterDocument } from '../register-document.ts';
 
 const ORIGINAL_DOMAIN: DomainIdentity = { id: '', addedMs: 0 };
@@ -29,6 +27,6 @@ export function withNewOwner(document: RegisterDocument, domain: string, identit
     ...document,
     ...(limits !== undefined && { domainLimits }),
     ...(customer !== undefined && { domainCustomers }),
-    ...(formatLevelOf(document) >= neededLevel.domainIds && { domainIds }),
+    domainIds,
   };
 }

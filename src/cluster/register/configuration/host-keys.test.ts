@@ -7,7 +7,7 @@ import { evictNode, placeNode, readmitNode } from './configuration-changes.ts';
 import { announceKey, keyOfHost, setKey } from './host-keys.ts';
 import { hostsToLearn } from './known-hosts.ts';
 
-const cluster: RegisterDocument = { ...documentOf(), formatLevel: 3 };
+const cluster = documentOf();
 const place = { address: '192.0.2.3', clusterPort: 3343, roles: ['mailbox'], copyPorts: {}, addresses: {} };
 
 function changed(document: RegisterDocument | undefined): RegisterDocument {
@@ -18,7 +18,6 @@ test('host keys: a host tells its own: the first word counts, and others put it 
   const told = changed(announceKey(cluster, 'hub1', 'a1'));
   equal(announceKey(told, 'hub1', 'b2'), undefined);
   equal(keyOfHost(told, 'hub1'), 'a1');
-  equal(announceKey({ ...cluster, formatLevel: 2 }, 'hub1', 'a1'), undefined, 'an older host could not obey');
   const hub = { name: 'hub1', address: '192.0.2.9', clusterPort: 3343 };
   const learn = (key?: string) => hostsToLearn(told, [key === undefined ? hub : { ...hub, key }], 'A', new Map()).keys;
   deepEqual([learn(), learn('a0'), learn('a1')], [[{ name: 'hub1', key: 'a1' }], [{ name: 'hub1', key: 'a1' }], []]);

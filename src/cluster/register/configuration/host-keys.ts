@@ -2,9 +2,7 @@
  * Pins each host's key in the register. A certificate alone is not enough, since a thief of the authority's key could
  * issue any name. So a host announces its key once, and only an administrator's command replaces it.
  */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { next } from '../failover/changes.ts';
-import { formatLevelOf } from '../format-level.ts';
 import { isEvicted, member, type RegisterDocument } from '../register-document.ts';
 import { placeNode } from './configuration-changes.ts';
 
@@ -17,17 +15,16 @@ export function keyOfHost(document: RegisterDocument, host: string): string | un
   return member(document.places ?? {}, host)?.key ?? member(document.keys ?? {}, host);
 }
 
-/** Replaces the host's key. Also undefined if the format level has no field for it. */
+/** Replaces the host's key. */
 export function setKey(document: RegisterDocument, host: string, key: string): Changed {
   if (keyOfHost(document, host) === key) return undefined;
   const place = member(document.places ?? {}, host);
   if (place !== undefined) return placeNode(document, host, { ...place, key });
-  if (formatLevelOf(document) < neededLevel.hostKeys && keyOfHost(document, host) === undefined) return undefined;
   return { ...next(document), keys: { ...document.keys, [host]: key } };
 }
 
 /** Undefined if a key is already known: the first announcement counts. */
 export function announceKey(document: RegisterDocument, host: string, key: string): Changed {
-  const isOpen = formatLevelOf(document) >= neededLevel.hostKeys && !isEvicted(document, host);
-  return isOpen && keyOfHost(document, host) === undefined ? setKey(document, host, key) : undefined;
+  if (isEvicted(document, host) || keyOfHost(document, host) !== undefined) return undefined;
+  return setKey(document, host, key);
 }

@@ -43,7 +43,7 @@ test('changes: a takeover: next epoch, and the successor holds a renewed lease',
 });
 
 test('changes: a takeover when anything has moved since it was watched: refused', () => {
-  const seen = documentOf();
+  const seen = { ...documentOf(), formatLevel: formatRange.highest };
   const renewed = renewLease(seen, { host: 'A', incarnation: 3, lease: 41 })!;
   assert.equal(failOver(renewed, claim(seen)), undefined, 'the owner lives');
   assert.equal(failOver(startNode(seen, 'A', FORMATS)!, claim(seen)), undefined, 'the owner has come back');

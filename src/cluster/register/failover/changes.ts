@@ -3,7 +3,6 @@
  * (the compare of the compare-and-set) and returns the next document, or undefined if the condition fails.
  * Administrators' changes are in configuration-changes.ts.
  */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { isOn } from '../../copy-name.ts';
 import { isSameMark, type LeaseMark, leaseMarkOf } from '../../lease.ts';
 import { MAX_COMMENT_LENGTH } from '../../limits.ts';
@@ -246,8 +245,7 @@ function withLease(document: RegisterDocument, claim: NodeClaim): RegisterDocume
 
 /** Every change of a storage group passes through here, so none can leave a witness log that no longer applies. */
 export function withGroup(document: RegisterDocument, name: string, group: StorageGroupRecord): RegisterDocument {
-  const hasBase = formatLevelOf(document) >= neededLevel.witnessLog;
-  const stored = hasBase ? withLogBase(member(document.storageGroups, name), group) : group;
+  const stored = withLogBase(member(document.storageGroups, name), group);
   return { ...next(document), storageGroups: { ...document.storageGroups, [name]: stored } };
 }
 

@@ -1,6 +1,6 @@
 /**
  * What the register records about copies that may have been rolled back to a snapshot (C15 to C17): an epoch that began
- * without a comparison of logs, and forks that another copy or the archive has proved. From format level 8 on.
+ * without a comparison of logs, and forks that another copy or the archive has proved.
  */
 import { MAX_FORKS } from '../../limits.ts';
 import type { Fork, UnverifiedStart } from '../document-records.ts';

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../../base/assert.ts';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { leaseMarkOf } from '../../lease.ts';
 import { documentOf, GROUP, groupRecord } from '../../testing/documents.ts';
 import { removeCopy, setMode } from '../configuration/configuration-changes.ts';
@@ -40,7 +39,7 @@ const LOCAL: Group = { copies: ['A', 'A:local', 'B'], inSync: ['A', 'A:local', '
 const STRICT: Group = { mode: 'sync-strict' };
 
 function registerWith(group: Group, changes: Partial<RegisterDocument> = {}): RegisterDocument {
-  return { ...documentOf(group), formatLevel: neededLevel.witnessLog, keepsWitnessLogs: true, ...changes };
+  return { ...documentOf(group), keepsWitnessLogs: true, ...changes };
 }
 
 function outcomeOf(document: RegisterDocument | undefined): Outcome {
@@ -155,12 +154,6 @@ test('witness log in the register: logs are switched off: a prepared log is not 
   assert.deepEqual(outcomeOf(takeOver('B', { witnessLog: LOG })(off({}))), { base: atHint('A') });
   assert.equal(outcomeOf(record(LOG)(off(UNLOGGED))), 'refused');
   assert.equal(outcomeOf(shrink(['A'], LOG)(off(STRICT))), 'refused');
-});
-
-test('witness log in the register: below its format level: no change writes either field', () => {
-  const older = { ...documentOf(), formatLevel: neededLevel.witnessLog - 1 };
-  for (const change of [shrink(['A'], LOG), takeOver('A'), takeOver('B', { witnessLog: LOG })])
-    assert.deepEqual(outcomeOf(change(older)), {});
 });
 
 test('witness log in the register: a log that has stopped counting: is still named for the keeper', () => {

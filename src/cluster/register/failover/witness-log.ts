@@ -1,7 +1,6 @@
 /**
  * What the register records about a storage group's witness log (K1 to K7 in docs/internals/failover-protocol.md).
- * While all in-sync copies are on one machine, a witness host keeps the log that the other machines miss. From format
- * level 9 on.
+ * While all in-sync copies are on one machine, a witness host keeps the log that the other machines miss.
  */
 import { hostOf } from '../../copy-name.ts';
 import type { StorageGroupRecord, WitnessLog } from '../register-document.ts';

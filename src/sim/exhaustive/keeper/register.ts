@@ -1,6 +1,6 @@
 /** The register of the search with a keeper: each request runs the production change, as cluster-service.ts does. */
 import { present } from '../../../base/assert.ts';
-import { neededLevel } from '../../../base/format-levels.ts';
+import { HIGHEST_LEVEL } from '../../../base/format-levels.ts';
 import { epochOf } from '../../../base/lsn.ts';
 import { STOPPED, type WitnessTerms } from '../../../cluster/copy-control.ts';
 import { mustSkipAhead, unverifiedStart } from '../../../cluster/decisions/compare.ts';
@@ -25,7 +25,7 @@ const NODE = { incarnation: 1, lease: 0 };
 const DOCUMENT = {
   clusterId: 'searched',
   version: 1,
-  formatLevel: neededLevel.witnessLog,
+  formatLevel: HIGHEST_LEVEL,
   nodes: { A: NODE, B: NODE },
   clusteredMailboxServers: {},
 };
