@@ -32,7 +32,7 @@ import type {
   HostProbe,
 } from '../context.ts';
 import { FakeInternet } from './fake-internet.ts';
-import { emptyAnswers, filesAnswers, logMarks } from './fake-responses.ts';
+import { completed, emptyAnswers, filesAnswers, logMarks } from './fake-responses.ts';
 
 export const GROUP = 'First Storage Group';
 export const IDENTITY = `mbx01\\${GROUP}`;
@@ -63,8 +63,6 @@ function asOnTheWire<Q, A>(method: Method<Q, A>, request: Q, answer: (body: obje
   };
   return call({ ask }, method, request);
 }
-
-const anyPlace = { folder: '/data', port: 1, isSameDisk: false, isShared: false };
 
 export interface Asked {
   readonly to: string;
@@ -417,7 +415,7 @@ export class FakeCluster implements AdminContext {
   askHost<Q, A>(host: string, method: Method<Q, A>, request: Q, onProgress?: (line: string) => void): Promise<A> {
     return asOnTheWire(method, request, async (body) => {
       const response = await this.answerHost(host, method.name, body, onProgress);
-      return method.name === 'prepare-copy' ? { ...anyPlace, ...(response as object) } : response;
+      return completed(method.name, response);
     });
   }
 

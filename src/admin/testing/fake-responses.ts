@@ -94,3 +94,12 @@ export const filesAnswers: Readonly<Record<string, unknown>> = {
     { name: 'E0000000001.log', generation: 1, lastLsn: 0x1_0000_0010, sizeBytes: 1_048_576, createdMs: 0, reasons: [] },
   ],
 };
+
+/** Adds the required fields that a test has left out of a host's response. */
+export function completed(method: string, response: unknown): unknown {
+  if (method === 'prepare-copy')
+    return { folder: '/data', port: 1, isSameDisk: false, isShared: false, ...(response as object) };
+  if (method !== 'import-mailbox') return response;
+  const counts = response as { imported: number; alreadyThere: number; leftOut: number };
+  return { inSource: counts.imported + counts.alreadyThere + counts.leftOut, ...counts };
+}

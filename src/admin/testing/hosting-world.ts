@@ -2,6 +2,7 @@
 import { present } from '../../base/assert.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { encodeBody } from '../../base/wire/method.ts';
+import { davMethods } from '../../dav/protocol.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld } from '../../store/testing/store-world.ts';
@@ -19,10 +20,12 @@ export function hostingWorld(formatLevel = HIGHEST_LEVEL) {
   const [first, second] = [1, 2].map((seed) => makeWorld({ seed, journal: new MemoryJournal({ formatLevel }) }).store);
   const stores = { first: present(first, 'the first'), second: present(second, 'the second') };
   const handlers = { first: handlersOver(stores.first), second: handlersOver(stores.second) };
-  cluster.answerCopy = async (group, method, body) =>
-    JSON.parse(
-      String(await handlers[group === GROUP ? 'first' : 'second'][method]?.(encodeBody(body), 'node1')) || '{}',
-    );
+  cluster.answerCopy = async (group, method, body) => {
+    // The stores have no calendar service.
+    if (method === davMethods.announceRemoval.name) return { meetings: 0 };
+    const handler = present(handlers[group === GROUP ? 'first' : 'second'][method], `A handler of ${method}`);
+    return JSON.parse(String(await handler(encodeBody(body), 'node1')) || '{}');
+  };
   const as =
     (domains?: readonly string[], role: Permission = 'Server Administrator') =>
     async (command: string, parameters: Record<string, unknown> = {}) => {
