@@ -35,6 +35,7 @@ import * as securityCommands from './security/commands.ts';
 import * as storageCommands from './storage/commands.ts';
 import * as transportRuleCommands from './transport-rules/commands.ts';
 import { isUnanswered, withNextStep } from './unreachable-errors.ts';
+import * as upgradeCommands from './upgrade/commands.ts';
 
 const MAX_NAME_CHARACTERS = 80;
 
@@ -90,6 +91,7 @@ export const registry: Catalog = new Registry([
   ...Object.values(storageCommands),
   ...Object.values(archiveCommands),
   ...Object.values(clusterCommands),
+  ...Object.values(upgradeCommands),
   ...Object.values(balancingCommands),
   ...Object.values(securityCommands),
   ...Object.values(alertCommands),

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { introduceSecretsKeyMethod } from '../../admin/cluster/secrets-key-method.ts';
+import { introduceSecretsKeyMethod } from '../../admin/upgrade/secrets-key-method.ts';
 import { credentialMethods, type NewCredentials } from '../../admin/security/credential-methods.ts';
 import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { introduceSecretsKeyMethod } from '../../admin/cluster/secrets-key-method.ts';
+import { introduceSecretsKeyMethod } from '../../admin/upgrade/secrets-key-method.ts';
 import { credentialMethods } from '../../admin/security/credential-methods.ts';
 import { BoundedMutex } from '../../base/async/mutex.ts';
 import { neededLevel } from '../../base/format-levels.ts';

@@ -21,7 +21,7 @@ import { force } from '../../parameters/schemas.ts';
 import { bindPostmaster } from '../../recipients/postmaster.ts';
 import { migrateReferences } from '../../recipients/reference-migration.ts';
 import { untilServed } from '../../until-applied.ts';
-import { frontEndsBehind } from '../front-end-levels.ts';
+import { frontEndsBehind } from '../hosts-behind.ts';
 import { introduceSecretsKeyMethod } from '../secrets-key-method.ts';
 
 const WITNESS_LOG_OFF =

@@ -10,7 +10,7 @@ import {
 } from '../../../cluster/register/format-level.ts';
 import { member } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
-import { frontEndsBehind } from '../front-end-levels.ts';
+import { frontEndsBehind } from '../hosts-behind.ts';
 
 export const getClusterVersion = declareCommand({
   name: 'Get-ClusterVersion',
