@@ -31,8 +31,7 @@ export function baselineBuild(revision: string): Build {
   const folder = join(CACHE, commit);
   mkdirSync(folder, { recursive: true });
   // The build writes its entry points last.
-  if (!existsSync(join(folder, 'dist/main.js')) && unpackRelease(commit, folder) !== 'dist/main.js')
-    throw new Error(`the commit "${revision}" is too old to be built`);
+  if (!existsSync(join(folder, 'dist/main.js'))) unpackRelease(commit, folder);
   const program = join(folder, 'holdfast');
   // bin/holdfast gives the working tree a compile cache too.
   const script = `NODE_COMPILE_CACHE="${folder}/compiled" exec "${process.execPath}" "${folder}/dist/main.js" "$@"`;

@@ -69,7 +69,7 @@ interface CommandBasics {
   /** Optional parameters that such administrators may not use. */
   readonly unboundOnly?: readonly string[];
   /** Runs before the handler, always with the unconfined context. It must not reveal anything to the caller. */
-  readonly prepare?: (whole: AdminContext) => Promise<void>;
+  readonly prepare?: (whole: AdminContext) => Promise<unknown>;
   readonly examples: readonly Example[];
   /** The column that the shell prints as plain lines without a heading, unless -Format is given. */
   readonly textColumn?: (parameters: Readonly<Record<string, unknown>>) => string | undefined;

@@ -12,7 +12,7 @@ import type { EtcdSpaceReport } from '../cluster/etcd/etcd-space.ts';
 import type { ClusterNetwork, NetworkHost } from '../cluster/networks/cluster-network.ts';
 import type { LinkStatus } from '../cluster/networks/network-status.ts';
 import type { OverloadReport } from '../cluster/ownership/overload-watch.ts';
-import type { AcceptorPlace } from '../cluster/register/document-records.ts';
+import type { AcceptorPlace, SoftwareFormats } from '../cluster/register/document-records.ts';
 import type { EtcdSettings } from '../cluster/register/etcd-settings.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { Witness } from '../cluster/votes/acceptor-places.ts';
@@ -119,6 +119,8 @@ export interface HostReport {
   readonly storageGroups?: readonly string[];
   /** The highest format level that it reads. Absent if the host is unreachable. */
   readonly highestLevel?: number | undefined;
+  /** Absent if the host is unreachable, or runs 0.5.0 or older. */
+  readonly formats?: SoftwareFormats | undefined;
 }
 
 /** A certificate that a host presents, as read from its files. */

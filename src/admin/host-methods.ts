@@ -53,24 +53,21 @@ export const hostMethods = {
   catalog: defineMethod('catalog', {
     callers: ['access'],
     timeoutMs: 15_000,
-    level: 8,
     request: v.object({ form: v.picklist(catalogForms), domains: v.optional(texts) }),
     response: BYTES,
   }),
   picture: defineMethod('picture', {
     callers: ['administrator', 'access'],
     timeoutMs: 15_000,
-    level: 6,
     response: unchecked<ClusterOverview>(),
   }),
   /** Stores a security key that an administrator has just presented to the HTTP interface. */
   keepSecurityKey: defineMethod('keep-security-key', {
     ...quickCall,
     callers: ['access'],
-    level: 6,
     request: v.object({ name: text, credential: text, key: unchecked<SecurityKey>(), address: v.optional(text) }),
   }),
-  /** Earlier versions omit some fields. */
+  /** Hosts of every release answer this while an upgrade waits for them, and each omits the fields added since. */
   ping: defineMethod('ping', {
     ...report,
     callers: [...commandHosts, 'witness'],
@@ -80,6 +77,7 @@ export const hostMethods = {
         wallMs: number,
         storageGroups: texts,
         highestLevel: count,
+        formats: v.object({ lowest: count, highest: count, software: text }),
       }),
     ),
   }),
@@ -89,24 +87,21 @@ export const hostMethods = {
   addressClaim: defineMethod('address-claim', {
     callers: ['mailbox'],
     timeoutMs: 1_000,
-    level: 8,
     response: v.object({ hasMajority: v.boolean(), addresses: texts }),
   }),
   /** The caller has run the administrator's program for this address (cluster/addresses/repeated-add.ts). */
   addressCommandRan: defineMethod('address-command-ran', {
     callers: ['mailbox'],
     timeoutMs: 2_000,
-    level: 8,
     request: text,
   }),
   condition: defineMethod('host-condition', {
     ...report,
     timeoutMs: 2_500,
-    level: 6,
     response: unchecked<HostCondition>(),
   }),
   /** Probes the given storage groups. The caller extends the timeout by the probe's duration. */
-  probe: defineMethod('probe', { ...report, level: 7, request: texts, response: unchecked<HostProbe>() }),
+  probe: defineMethod('probe', { ...report, request: texts, response: unchecked<HostProbe>() }),
   handOff: defineMethod('hand-off', {
     ...slowCall,
     request: v.object({ clusteredMailboxServer: text, target: text, comment: text }),
@@ -114,27 +109,23 @@ export const hostMethods = {
   /** Moves one storage group that is active on this host. `target` serves it when the call returns. */
   handOffGroup: defineMethod('hand-off-group', {
     ...slowCall,
-    level: 7,
     request: v.object({ storageGroup: text, target: text }),
   }),
   /** `lastsMs` is how long the drill continues after both test clients were served. */
   runDrill: defineMethod('run-drill', {
     ...longCall,
-    level: 6,
     request: v.object({ address: text, password: text, lastsMs: number }),
     response: v.object({ sent: number, lost: number, doubled: number, longestSendMs: number, longestReadMs: number }),
   }),
   /** `present` lists addresses that the cluster already has, so a response from them is not a conflict. */
   checkAddresses: defineMethod('check-addresses', {
     ...quickCall,
-    level: 6,
     request: v.object({ addresses: texts, command: v.nullable(text), present: texts }),
     response: v.object({ fault: v.nullish(text) }),
   }),
   /** Returns the addresses that the hub has cached for that storage group; null if it has no cache. */
   cachedAddresses: defineMethod('cached-addresses', {
     ...quickCall,
-    level: 7,
     request: v.object({ storageGroup: text, addresses: texts }),
     response: v.nullable(texts),
   }),
@@ -142,20 +133,17 @@ export const hostMethods = {
   placeMailbox: defineMethod('place-mailbox', {
     callers: ['hub', 'access'],
     timeoutMs: directoryLimits.placeTimeoutMs,
-    level: 7,
     request: v.object({ address: text }),
     response: v.nullable(text),
   }),
   /** Synchronises the organisation's settings to all storage groups (service/organisation/organisation-sync.ts). */
   settleOrganisation: defineMethod('settle-organisation', {
     ...slowCall,
-    level: 7,
     response: v.object({ notes: texts, behind: texts }),
   }),
   /** Queries the LDAP directory. With `address` null, it only tests the connection. */
   askDirectory: defineMethod('ask-directory', {
     ...quickCall,
-    level: 6,
     request: v.object({ settings: userDirectorySettingsSchema, address: v.nullable(text) }),
     response: v.object({
       /** Null if the directory responds and no entry is skipped because of an error. */
@@ -168,7 +156,6 @@ export const hostMethods = {
           displayName: v.nullable(text),
           /** For a group, the primary address of each member. */
           addresses: texts,
-          /** Earlier versions omit these two fields. */
           isContact: v.optional(truth),
           leftOut: v.optional(texts),
         }),
@@ -202,28 +189,24 @@ export const descriptionMethods = {
   /** `copyPorts` has all ports of each host's copies. */
   changeStorageGroups: defineMethod('change-storage-groups', {
     ...quickCall,
-    level: 6,
     request: v.object({ storageGroups: texts, copyPorts: v.record(text, ports) }),
   }),
   changeDomains: defineMethod('change-accepted-domains', {
     ...quickCall,
-    level: 6,
     request: v.object({ what: v.picklist(['add', 'remove']), domain: text }),
   }),
   /** Reloads the description from the register. `faults` lists what could not be applied. */
   learnDescription: defineMethod('learn-description', {
     ...quickCall,
-    level: 6,
     response: v.object({ acceptedDomains: texts, listsNetworks: truth, faults: texts }),
   }),
-  learnHosts: defineMethod('learn-hosts', { ...quickCall, level: 6 }),
+  learnHosts: defineMethod('learn-hosts', quickCall),
   /** Reloads the settings from the register. The host's processes use them when the call returns. */
-  learnSettings: defineMethod('learn-settings', { ...report, timeoutMs: 3_000, level: 7 }),
+  learnSettings: defineMethod('learn-settings', { ...report, timeoutMs: 3_000 }),
   /** A front end calls this before it rejects a recipient or a domain as unknown. */
   mailScope: defineMethod('mail-scope', {
     callers: ['hub', 'access'],
     timeoutMs: directoryLimits.catchUpTimeoutMs,
-    level: 7,
     response: v.object({ storageGroups: texts, acceptedDomains: texts }),
   }),
 };

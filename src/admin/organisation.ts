@@ -51,7 +51,7 @@ export async function changeOrganisation<Q>(
 
 /** Returns the home, after moving it if it is offline or is `leaving`. Problem('OrganisationAway') */
 export async function homeOutside(context: AdminContext, leaving?: string): Promise<string> {
-  await settle(context);
+  await settleOrganisation(context);
   const document = await context.register();
   const home = await currentGroup(context, document, leaving);
   if (home === undefined)
@@ -66,18 +66,18 @@ export async function homeOutside(context: AdminContext, leaving?: string): Prom
 
 /** Warns about storage groups that are behind. They catch up automatically. */
 export async function spreadOrganisation(context: AdminContext): Promise<void> {
-  const behind = await settle(context);
+  const behind = await settleOrganisation(context);
   if (behind.length === 0 || organisationOf(await context.register()).version === 0) return;
   context.reportProgress(`Warning: ${behind.join(', ')} will get the organisation's settings when served again.`);
 }
 
 /** Called before a storage group that was offline is used again. */
 export async function catchUpOrganisation(context: AdminContext): Promise<void> {
-  if (organisationOf(await context.register()).version > 0) await settle(context);
+  if (organisationOf(await context.register()).version > 0) await settleOrganisation(context);
 }
 
 /** Returns the storage groups that are behind. The settings contain secrets, so a node does the copying. */
-async function settle(context: AdminContext): Promise<readonly string[]> {
+export async function settleOrganisation(context: AdminContext): Promise<readonly string[]> {
   const document = await context.register();
   const nodes = servedFromHome(document).map((name) => hostOf(document.storageGroups[name]?.active ?? ''));
   for (const node of new Set(nodes)) {

@@ -15,7 +15,6 @@ import { formatRange } from '../cluster/register/format-level.ts';
 import { defaultTiming } from '../cluster/timing.ts';
 import { DavService } from '../dav/dav-service.ts';
 import { JmapService } from '../jmap/jmap-service.ts';
-import { watchHostTrust } from '../platform/certificates/host-trust.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import { openSetting } from '../platform/config/sealed-setting.ts';
@@ -24,11 +23,10 @@ import { CopyFolder } from '../platform/disk/copy-folder.ts';
 import { markShared } from '../platform/disk/database/database-location.ts';
 import { tempFilesIn } from '../platform/disk/temp-file.ts';
 import { webRequest } from '../platform/http-client/web-request.ts';
-import { locateEndpoint } from '../platform/network/channels/endpoints.ts';
 import { IpcChannel } from '../platform/network/channels/ipc-channel.ts';
 import { LocalSockets } from '../platform/network/channels/local-sockets.ts';
 import { receiveSockets } from '../platform/network/channels/socket-pipe.ts';
-import { TlsNetwork } from '../platform/network/channels/tls-network.ts';
+import type { TlsNetwork } from '../platform/network/channels/tls-network.ts';
 import { endProcess } from '../platform/process/end-process.ts';
 import { tuneGarbageCollection } from '../platform/process/gc-tuning.ts';
 import { machineClock, machineRandom, yieldTurn } from '../platform/process/machine.ts';
@@ -43,13 +41,14 @@ import type { CopyArguments } from '../processes/copy/copy-arguments.ts';
 import { ServiceLink } from '../processes/copy/copy-ipc.ts';
 import { CopyMaintenance } from '../processes/copy/maintenance/copy-maintenance.ts';
 import { ThreadSearchReader } from '../processes/copy/search-reader.ts';
-import { belongsTo, gateBy } from '../service/security/host-callers.ts';
+import { gateBy } from '../service/security/host-callers.ts';
 import { TrackingWriter } from '../service/tracking/tracking-writer.ts';
 import { defaultAccountPolicy, quotaWarningPeriodMs } from '../settings/account-policy.ts';
 import { defaultSelfServiceSettings } from '../settings/self-service-settings.ts';
 import { defaultTransportSettings, type TransportSettings } from '../settings/transport-settings.ts';
 import { recordFormats } from '../store/record-formats.ts';
 import { takeSnapshot } from '../store/snapshot.ts';
+import { openHostNetwork } from './host-network.ts';
 
 export async function runCopy(args: CopyArguments): Promise<void> {
   tuneGarbageCollection('copy');
@@ -61,7 +60,7 @@ export async function runCopy(args: CopyArguments): Promise<void> {
     endProcess(1);
   };
   const link = openLink(config, () => network, logger, stop);
-  const network = openNetwork(args, logger, stop);
+  const network = openHostNetwork({ ...args, logger, onListenError: (_endpoint, problem) => stop(problem.message) });
   receiveSockets((arrival) => network.take(arrival));
   const folder = await openFolder(args, root, logger);
   const common = { host: args.copy, storageGroup, network, clock: machineClock, logger };
@@ -191,20 +190,6 @@ function spamControllerOf(dataFolder: string, settings: () => TransportSettings)
 function hasLog(root: string): boolean {
   const log = join(root, 'log');
   return existsSync(log) && readdirSync(log).length > 0;
-}
-
-function openNetwork(
-  { config, dataFolder }: CopyArguments,
-  logger: Logger,
-  stop: (reason: string) => void,
-): TlsNetwork {
-  return new TlsNetwork({
-    identity: watchHostTrust(dataFolder),
-    locate: (endpoint) => locateEndpoint(config, endpoint),
-    belongs: belongsTo(config),
-    logger,
-    onListenError: (_endpoint, problem) => stop(problem.message),
-  });
 }
 
 function stopOnSignal(fail: (reason: string) => void, steps: readonly (() => Promise<void>)[]): void {

@@ -25,13 +25,12 @@ import type { Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { ClusterServiceOptions } from '../cluster/service-options.ts';
 import { defaultTiming } from '../cluster/timing.ts';
-import { watchHostTrust } from '../platform/certificates/host-trust.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import { type HostConfig, loadWrittenConfig } from '../platform/config/config.ts';
 import { hostEntry } from '../platform/config/config-lookups.ts';
+import { readLevelNote } from '../platform/config/level-note.ts';
 import { lockFolder } from '../platform/disk/folder-lock.ts';
-import { locateEndpoint } from '../platform/network/channels/endpoints.ts';
-import { type TlsIdentity, TlsNetwork } from '../platform/network/channels/tls-network.ts';
+import type { TlsIdentity } from '../platform/network/channels/tls-network.ts';
 import { endProcess } from '../platform/process/end-process.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import { pinoLogger } from '../platform/process/pino-logger.ts';
@@ -61,7 +60,7 @@ import { type HostRegister, openHostRegister } from '../service/register/host-re
 import { HostTimeouts } from '../service/register/host-timeouts.ts';
 import { voteHandler } from '../service/register/open-votes.ts';
 import { etcdFault } from '../service/register/vote-reports.ts';
-import { belongsTo, gateBy, takesCommands } from '../service/security/host-callers.ts';
+import { gateBy, takesCommands } from '../service/security/host-callers.ts';
 import { readHostIdentity } from '../service/security/host-identity.ts';
 import { HostKeys } from '../service/security/host-keys.ts';
 import { CopyMoves } from '../service/supervision/copy-moves.ts';
@@ -70,12 +69,16 @@ import { HostCopies } from '../service/supervision/host-copies.ts';
 import { HostFrontEnds } from '../service/supervision/host-front-ends.ts';
 import { HostKeeper, wakeKeeper } from '../service/supervision/host-keeper.ts';
 import { pruneTrackingLog } from '../service/tracking/host-tracking.ts';
+import { LiftWait } from '../service/upgrade/lift-wait.ts';
 import { programVersion } from '../tools/shell/command-line.ts';
 import { FastPathListener } from '../tools/shell/fast-path-listener.ts';
 import { fastPathSocket, ownBuild } from '../tools/shell/fast-path-protocol.ts';
+import { openHostNetwork } from './host-network.ts';
 
 const EVICTED_STOP_DELAY_MS = 500;
 const FORGET_TIMEOUT_MS = 3_000;
+const PEEK_TIMEOUT_MS = 2_000;
+const ownSoftware = { ...formatRange, software: softwareName(programVersion(), ownBuild) };
 /** Powering a machine off through its management controller may take this long. */
 const FENCE_LIMIT_MS = 60_000;
 
@@ -177,34 +180,45 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     onPeeked(document);
     for (const part of [parts.timeouts, frontEnds, settings, votes, tasks.internet, alarm, parts.systemd])
       part.seen(document);
-    for (const part of [copyMoves, tasks.credentials, keeper]) void part.seen(document);
+    for (const part of [copyMoves, tasks.credentials, tasks.upgrade, keeper]) void part.seen(document);
     forgetOldTokens(document, register);
   };
   const served = { ...common, settings, keptRegister, local, frontEnds, addresses, clock: machineClock, logger };
-  const administration = openAdministration({ ...served, jobs, alarm, keeper, onChanged: onSeen });
-  const { tasks, copyMoves } = administration;
+  const administration = openAdministration({
+    ...served,
+    jobs,
+    alarm,
+    keeper,
+    formats: ownSoftware,
+    onChanged: onSeen,
+  });
+  const { tasks, copyMoves, lift } = administration;
   const edited = openEdited(parts, hostList, administration);
   const stopListening = listenForRequests(parts, administration, { copies, keeper }, { network, local });
   const isMailboxHost = hostEntry(config, config.host).roles.includes('mailbox');
   const watches: PeriodicTask[] = [];
+  const serve = async (first?: RegisterDocument): Promise<void> => {
+    // The processes read the format level and the settings from this host's files.
+    if (first !== undefined) settings.seen(first);
+    await settings.written;
+    if (isMailboxHost) {
+      for (const part of [cluster, copies, addresses]) part.start();
+      watches.push(tasks.description.start(), tasks.copyMaker.start());
+      watches.push(watchHostReach({ config, cluster, copies, links, clock: machineClock, logger }));
+    }
+    for (const part of [frontEnds, alarm]) part.start();
+    const watched = { ...common, keys: new HostKeys({ ...common, ...parts }), clock: machineClock, logger, onSeen };
+    watches.push(watchHostList(watched, () => void settings.written.then(() => frontEnds.onRegisterPolled())));
+    if (takesCommands(config)) watches.push(edited.watch(), tasks.audit.start(), pruneTrackingLog(watched));
+  };
   return {
     start: async () => {
       networks.start();
-      if (isMailboxHost) {
-        cluster.start();
-        copies.start();
-        addresses.start();
-        watches.push(tasks.description.start(), tasks.copyMaker.start());
-        watches.push(watchHostReach({ config, cluster, copies, links, clock: machineClock, logger }));
-      }
-      frontEnds.start();
-      alarm.start();
-      const watched = { ...common, keys: new HostKeys({ ...common, ...parts }), clock: machineClock, logger, onSeen };
-      watches.push(watchHostList(watched, () => void settings.written.then(() => frontEnds.onRegisterPolled())));
-      watches.push(watchForForcedQuorum(watched));
-      if (takesCommands(config)) watches.push(edited.watch(), tasks.audit.start(), pruneTrackingLog(watched));
+      watches.push(watchForForcedQuorum({ ...common, clock: machineClock, logger }));
+      await lift.start(serve);
     },
     stop: async () => {
+      await lift.stop();
       for (const watch of watches) watch.stop();
       // Hand off first. Until then the front ends stay open, and this host still sends heartbeats and votes.
       if (isMailboxHost) await cluster.stop(() => copies.stop());
@@ -269,8 +283,17 @@ function openAdministration(parts: AdministrationParts) {
   };
   const tasks = openBackgroundTasks({ ...parts, contexts, mailboxMoves, onKeysChanged });
   const handlers = hostHandlers({ ...parts, contexts, tasks, mailboxMoves, copyMoves });
-  const admin = new AdminService({ ...parts, context, handlers, audit: tasks.audit });
-  return { admin, contexts, tasks, copyMoves };
+  const lift = new LiftWait({
+    ...parts,
+    host,
+    notedLevel: readLevelNote(parts.dataFolder),
+    peek: async () => (await parts.register.peek(scaledTimeout(PEEK_TIMEOUT_MS)))?.document,
+    context: contexts.forBackground,
+    mayLift: takesCommands(parts.config),
+  });
+  const admit = (command: string) => lift.admit(command);
+  const admin = new AdminService({ ...parts, context, handlers, admit, audit: tasks.audit });
+  return { admin, contexts, tasks, copyMoves, lift };
 }
 
 function openEdited(parts: HostParts, hostList: HostList, { admin, contexts }: Administration): EditedConfig {
@@ -291,12 +314,12 @@ function openEdited(parts: HostParts, hostList: HostList, { admin, contexts }: A
  */
 function listenForRequests(
   parts: HostParts,
-  { admin, contexts }: Administration,
+  { admin, contexts, lift }: Administration,
   { copies, keeper }: { readonly copies: HostCopies; readonly keeper: HostKeeper },
   { network, local }: Pick<ReturnType<typeof openRegister>, 'network' | 'local'>,
 ): () => void {
   const gate = gateBy(parts.config);
-  const accept = (channel: Channel): void => admin.serve(channel, gate, voteHandler(gate, local));
+  const accept = (channel: Channel): void => admin.serve(channel, lift.guard(gate), voteHandler(gate, local));
   const stopListening = network.listen(`${parts.config.host}/cluster`, accept, {
     acceptGuest: joinListener(parts, admin, contexts),
     handOver: (name, arrival) =>
@@ -362,10 +385,10 @@ function openRegister({ config, dataFolder, logger, fail }: HostParts, onChange:
     onBack: notifyAll(onBack),
     onChange,
   });
-  const network = new TlsNetwork({
-    identity: watchHostTrust(dataFolder),
-    locate: (endpoint) => locateEndpoint(config, endpoint, (peer, { name }) => networks.isDown(peer, name)),
-    belongs: belongsTo(config),
+  const network = openHostNetwork({
+    config,
+    dataFolder,
+    isDown: (peer, { name }) => networks.isDown(peer, name),
     logger,
     onListenError: (_endpoint, problem) => fail(problem.message),
   });
@@ -399,7 +422,7 @@ function openClusterService(
     clock: machineClock,
     logger,
     timing: defaultTiming,
-    formats: { ...formatRange, software: softwareName(programVersion(), ownBuild) },
+    formats: ownSoftware,
     onUnfit: (problem) => fail(problem.message),
     ...listeners,
     witnesses: () => config.hosts.filter(({ roles }) => roles.includes('witness')).map(({ name }) => name),

@@ -9,14 +9,11 @@ import { Problem } from '../base/problem.ts';
 import { callsOver, handlersFor, noticesFor } from '../base/wire/calls.ts';
 import { silenceReasons } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
-import { watchHostTrust } from '../platform/certificates/host-trust.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
-import type { HostConfig } from '../platform/config/config.ts';
-import { locateEndpoint } from '../platform/network/channels/endpoints.ts';
 import { IpcChannel } from '../platform/network/channels/ipc-channel.ts';
 import { LocalSockets } from '../platform/network/channels/local-sockets.ts';
-import { TlsNetwork } from '../platform/network/channels/tls-network.ts';
+import type { TlsNetwork } from '../platform/network/channels/tls-network.ts';
 import { endProcess } from '../platform/process/end-process.ts';
 import { machineClock as clock } from '../platform/process/machine.ts';
 import { pinoLogger } from '../platform/process/pino-logger.ts';
@@ -25,7 +22,7 @@ import { endOnInternalError } from '../processes/common/lifeline.ts';
 import type { JobNotices, JobRequests, ServiceNotices, ServiceRequests } from '../processes/jobs/job-calls.ts';
 import { excludePredecessor } from '../processes/jobs/job-lock.ts';
 import { type JobParts, jobsWith } from '../processes/jobs/jobs.ts';
-import { belongsTo } from '../service/security/host-callers.ts';
+import { openHostNetwork } from './host-network.ts';
 
 /** Longer than the service's own timeout for the register. */
 const SERVICE_TIMEOUT_MS = 30_000;
@@ -58,7 +55,8 @@ export async function runJobProcess(dataFolder: string): Promise<void> {
   const logger = pinoLogger({ host: config.host, role: 'jobs' });
   endOnInternalError(logger);
   await excludePredecessor({ dataFolder, clock, logger });
-  const tls = openNetwork(config, dataFolder, logger);
+  // This process does not listen.
+  const tls = openHostNetwork({ config, dataFolder, logger, onListenError: () => undefined });
   logger.info({}, 'the job process has started');
   ready.resolve({
     config,
@@ -69,15 +67,5 @@ export async function runJobProcess(dataFolder: string): Promise<void> {
     onProgress: service.notice('onProgress'),
     clock,
     logger,
-  });
-}
-
-function openNetwork(config: HostConfig, dataFolder: string, logger: Logger): TlsNetwork {
-  return new TlsNetwork({
-    identity: watchHostTrust(dataFolder),
-    locate: (endpoint) => locateEndpoint(config, endpoint),
-    belongs: belongsTo(config),
-    logger,
-    onListenError: () => undefined, // This process does not listen.
   });
 }

@@ -6,14 +6,12 @@
 import { Problem } from '../base/problem.ts';
 import { callsOver, handlersFor, noticesFor } from '../base/wire/calls.ts';
 import { Rpc } from '../base/wire/rpc.ts';
-import { watchHostTrust } from '../platform/certificates/host-trust.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import type { HostConfig } from '../platform/config/config.ts';
-import { locateEndpoint } from '../platform/network/channels/endpoints.ts';
 import { IpcChannel } from '../platform/network/channels/ipc-channel.ts';
 import { receiveSockets } from '../platform/network/channels/socket-pipe.ts';
-import { TlsNetwork } from '../platform/network/channels/tls-network.ts';
+import type { TlsNetwork } from '../platform/network/channels/tls-network.ts';
 import { endProcess } from '../platform/process/end-process.ts';
 import { machineClock as clock, machineRandom as random } from '../platform/process/machine.ts';
 import { pinoLogger } from '../platform/process/pino-logger.ts';
@@ -29,7 +27,8 @@ import { KeeperFolder } from '../processes/keeper/keeper-folder.ts';
 import { Keeper } from '../replication/witness/keeper.ts';
 import { keeperEndpoint } from '../replication/witness/keeper-protocol.ts';
 import { keeperLimits as limits } from '../replication/witness/limits.ts';
-import { belongsTo, gateBy } from '../service/security/host-callers.ts';
+import { gateBy } from '../service/security/host-callers.ts';
+import { openHostNetwork } from './host-network.ts';
 
 const SERVICE_TIMEOUT_MS = 30_000;
 
@@ -71,10 +70,9 @@ async function openKeeper(config: HostConfig, dataFolder: string): Promise<Parts
   await takeFolder({ folder, dataFolder, clock, logger });
   const keeper = new Keeper({ storage: new KeeperFolder(folder), limits, gate: gateBy(config), clock, random, logger });
   await keeper.open();
-  const network = new TlsNetwork({
-    identity: watchHostTrust(dataFolder),
-    locate: (endpoint) => locateEndpoint(config, endpoint),
-    belongs: belongsTo(config),
+  const network = openHostNetwork({
+    config,
+    dataFolder,
     logger,
     onListenError: () => undefined, // The service hands the connections over, so this process binds no port.
   });

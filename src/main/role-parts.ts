@@ -13,14 +13,13 @@ import { probeRead } from '../directory/read-probe.ts';
 import { OrganisationDirectory } from '../integrations/ldap/organisation-directory.ts';
 import { checkInThread } from '../integrations/passwords/check-in-thread.ts';
 import { readClientCertificate, watchClientCertificate } from '../platform/certificates/client-certificate.ts';
-import { watchHostTrust } from '../platform/certificates/host-trust.ts';
 import { type Identity, identityFolders } from '../platform/certificates/identity.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import type { ClientPorts, HostConfig } from '../platform/config/config.ts';
-import { copiesIn, locateEndpoint } from '../platform/network/channels/endpoints.ts';
+import { copiesIn } from '../platform/network/channels/endpoints.ts';
 import { LocalSockets } from '../platform/network/channels/local-sockets.ts';
-import { TlsNetwork } from '../platform/network/channels/tls-network.ts';
+import type { TlsNetwork } from '../platform/network/channels/tls-network.ts';
 import { ProxiedConnections } from '../platform/network/proxied-connections.ts';
 import { tuneGarbageCollection } from '../platform/process/gc-tuning.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
@@ -35,11 +34,11 @@ import { RoleTraffic } from '../processes/common/role-traffic.ts';
 import { loadAgreedConfig } from '../service/host-config/agreed-config.ts';
 import { covers } from '../service/host-config/host-list-watch.ts';
 import { watchDerivedKey } from '../service/security/heartbeat-key.ts';
-import { belongsTo } from '../service/security/host-callers.ts';
 import { defaultAccountPolicy } from '../settings/account-policy.ts';
 import { defaultImapSettings } from '../settings/imap-settings.ts';
 import { defaultInternetSettings, type InternetSettings } from '../settings/internet-settings.ts';
 import type { LoginProtocol } from '../settings/protocol-settings.ts';
+import { openHostNetwork } from './host-network.ts';
 
 export interface RoleParts {
   readonly config: HostConfig;
@@ -76,10 +75,9 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   assert(clients !== undefined, `A host with the role ${role} has ports for clients`);
   const logger = pinoLogger({ host: config.host, role });
   endOnInternalError(logger);
-  const network = new TlsNetwork({
-    identity: watchHostTrust(dataFolder),
-    locate: (endpoint) => locateEndpoint(config, endpoint),
-    belongs: belongsTo(config),
+  const network = openHostNetwork({
+    config,
+    dataFolder,
     logger,
     // Clients are still served. A hub without its port only keeps no shadow copies for other hubs.
     onListenError: (endpoint, problem) => logger.error({ endpoint, reason: problem.message }, 'a port cannot be used'),

@@ -18,6 +18,7 @@ import { OrganisationSync } from './organisation/organisation-sync.ts';
 import { ReferenceMigrator } from './organisation/reference-migrator.ts';
 import { CopyMaker } from './placement/copy-maker.ts';
 import { otherCommandHosts } from './security/host-callers.ts';
+import { UpgradeFinisher } from './upgrade/upgrade-finisher.ts';
 
 type Options = Pick<
   CommandContextOptions,
@@ -38,6 +39,7 @@ export function openBackgroundTasks(options: Options) {
   const organisation = new OrganisationSync({ ...common, changeRegister: contexts.changeRegister });
   const arrivals = new MoveFinisher(common);
   const references = new ReferenceMigrator(common);
+  const upgrade = new UpgradeFinisher(common);
   const internet = new InternetTasks(common);
   const description = new DescriptionArchiver({
     ...options,
@@ -69,5 +71,5 @@ export function openBackgroundTasks(options: Options) {
     void references.seen(document);
     copyMaker.seen(document);
   };
-  return { organisation, arrivals, internet, description, audit, copyMaker, credentials, seen };
+  return { organisation, arrivals, internet, description, audit, copyMaker, credentials, upgrade, seen };
 }

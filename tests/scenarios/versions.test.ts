@@ -1,7 +1,8 @@
 /** N19: hosts with different versions of the software; a move of messages is what only the present one can record. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatLevelOf, raiseFormatLevel } from '../../src/cluster/register/format-level.ts';
+import { formatLevelOf } from '../../src/cluster/register/format-level.ts';
+import { raiseFormatLevel } from '../../src/cluster/register/upgrade.ts';
 import { INBOX } from '../../src/mail/mailbox-name.ts';
 import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
 import { ADDRESS } from '../../src/sim/clients/client.ts';
@@ -50,11 +51,11 @@ test('N19: a rolling update: mail goes on, nothing new is written before the lev
       await stage.servesOn(passive, 5_000);
       await stage.sleep(1_000);
       assert.equal(await moveOne(stage, folder), false, 'the host that is active could, and does not');
-      await assert.rejects(cluster.administrator.order((document) => raiseFormatLevel(document, LEVEL)));
+      await assert.rejects(cluster.administrator.order((document) => raiseFormatLevel(document)));
       await restartWith(stage, active, presentSoftware);
       await stage.well();
       assert.equal(await moveOne(stage, folder), false, 'installed is not raised');
-      await cluster.administrator.order((document) => raiseFormatLevel(document, LEVEL));
+      await cluster.administrator.order((document) => raiseFormatLevel(document));
       await stage.well();
       await stage.becomes('the level is raised', () => level(stage) === LEVEL, 1_000);
       await stage.stopLoad();
@@ -89,7 +90,7 @@ test('N19: trace fields: mail from before the level rose is shown as ever, later
       await stage.deliver(2);
       await restartWith(stage, active, presentSoftware);
       await stage.well();
-      await cluster.administrator.order((document) => raiseFormatLevel(document, LEVEL));
+      await cluster.administrator.order((document) => raiseFormatLevel(document));
       await stage.becomes('the level is raised', () => level(stage) === LEVEL, 1_000);
       await stage.sleep(2_000);
       await stage.deliver(2);

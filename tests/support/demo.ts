@@ -90,8 +90,7 @@ export class Demo {
     if (start.storageGroups !== undefined) options.push('--groups', `${start.storageGroups}`);
     if (start.copies !== undefined) options.push('--copies', `${start.copies}`);
     if (topology !== undefined) options.push('--topology', topology);
-    // An installation of an earlier version does not know the option.
-    if (start.frontEnds === undefined && start.program === undefined) options.push('--doors', 'hub');
+    if (start.frontEnds === undefined) options.push('--doors', 'hub');
     const env = { ...process.env, ...start.env };
     this.#process = spawn(start.program ?? HOLDFAST, ['demo', ...options], { env, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [this.#process.stdout, this.#process.stderr]) {

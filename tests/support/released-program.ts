@@ -1,12 +1,15 @@
 /** The program of an earlier release, out of git. It runs with the packages of this tree. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+
+/** The release that a rolling upgrade starts from. */
+export const LAST_RELEASE = 'a8dbd245';
 
 /** For the options of a test. */
 export function skipWithout(commit: string): { readonly skip: string | false } {
@@ -19,20 +22,17 @@ export function releasedProgram(t: TestContext, commit: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-release-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  const [main, program] = [unpackRelease(commit, folder), join(folder, 'holdfast')];
-  writeFileSync(program, `#!/bin/sh\nexec "${process.execPath}" "${folder}/${main}" "$@"\n`, { mode: 0o755 });
+  unpackRelease(commit, folder);
+  const program = join(folder, 'holdfast');
+  writeFileSync(program, `#!/bin/sh\nexec "${process.execPath}" "${folder}/dist/main.js" "$@"\n`, { mode: 0o755 });
   return program;
 }
 
-/** Unpacks and builds a commit in `folder`, from which our packages must resolve. Returns the entry point's path. */
-export function unpackRelease(commit: string, folder: string): 'dist/main.js' | 'src/main.ts' {
+/** Unpacks and builds a commit in `folder`, from which our packages must resolve. */
+export function unpackRelease(commit: string, folder: string): void {
   const archive = join(folder, 'code.tar');
   execFileSync('git', ['archive', '-o', archive, commit, 'src', 'scripts', 'package.json'], { cwd: ROOT });
   execFileSync('tar', ['xf', archive, '-C', folder]);
   rmSync(archive);
-  // A bundle starts with half the work. The first release had none.
-  const build = join(folder, 'scripts/build.mjs');
-  if (!existsSync(build)) return 'src/main.ts';
-  execFileSync(process.execPath, [build]);
-  return 'dist/main.js';
+  execFileSync(process.execPath, [join(folder, 'scripts/build.mjs')]);
 }

@@ -35,10 +35,11 @@ export function passwordOf(address: string): string {
 }
 
 /** Waits while a failover is in progress. The stored certificates are not verified, because they expire. */
-function send(demo: Demo, user: string, method: string, path: string, body?: string | object) {
+function send(demo: Demo, user: string | undefined, method: string, path: string, body?: string | object) {
   const { address: host, ports } = demo.description;
   const type = typeof body === 'object' ? 'application/json' : 'application/xml';
-  const headers = { authorization: `Basic ${btoa(`${user}:${passwordOf(user)}`)}`, 'content-type': type };
+  const login = user && { authorization: `Basic ${btoa(`${user}:${passwordOf(user)}`)}` };
+  const headers = { ...login, 'content-type': type };
   return waitFor(`${method} ${path} is answered`, async () => {
     const options = { host, port: ports.selfService, method, path, headers, rejectUnauthorized: false, agent: false };
     const sent = request(options).end(typeof body === 'object' ? JSON.stringify(body) : body);
@@ -92,6 +93,13 @@ async function assertEmails(demo: Demo, user: string, expected: Emails, maySkip:
 export async function assertWeb(demo: Demo, { collections, emails }: ReleasedWeb, maySkip: boolean): Promise<void> {
   for (const [path, collection] of Object.entries(collections)) await assertCollection(demo, path, collection, maySkip);
   for (const [user, expected] of Object.entries(emails)) await assertEmails(demo, user, expected, maySkip);
+}
+
+/** A subscriber reads the calendar at `path` without a login. */
+export async function assertPublished(demo: Demo, path: string): Promise<void> {
+  const { status, text } = await send(demo, undefined, 'GET', path);
+  assert.equal(status, 200, text);
+  assert.match(text, /^BEGIN:VCALENDAR\r\n.*\r\nBEGIN:VEVENT\r\n/s);
 }
 
 /** `now` reads the cluster's clock. A code works once, so call this once for each cluster. */

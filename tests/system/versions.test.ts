@@ -55,7 +55,7 @@ test('versions: as it is: every host announces itself, and there is nothing to r
     ]),
     NODES.map((node) => [node, stdout.toString(), formatRange.highest, null]),
   );
-  await assert.rejects(demo.cmdlet('Set-ClusterVersion'), { code: 'FormatLevelNotRaised' });
+  assert.deepEqual(await demo.cmdlet('Set-ClusterVersion'), []);
 });
 
 test('versions: at the highest level: mail is stored compressed on the passive copy, and is read back whole', async (t) => {

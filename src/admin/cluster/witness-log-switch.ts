@@ -1,8 +1,5 @@
-/** `Set-Cluster -WitnessLog`: turns witness logs on or off, and says what that means for this cluster. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { abbreviatedList } from '../../base/problem.ts';
 import { setKeepsWitnessLogs } from '../../cluster/register/failover/witness-log-changes.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { gatherFacts } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
 import { storageGroupsOf } from '../objects.ts';
@@ -11,13 +8,12 @@ import { ADD_KEEPER, mustNotNeedLog, unprotectedWarning } from '../protection/wi
 
 const MOST_NAMED = 5;
 
-/** Problem('FormatLevelTooLow' | 'WitnessLogNeeded') */
+/** Problem('WitnessLogNeeded') */
 export async function switchWitnessLog(context: AdminContext, isOn: boolean): Promise<void> {
   await (isOn ? turnOn(context) : turnOff(context));
 }
 
 async function turnOn(context: AdminContext): Promise<void> {
-  mustWriteLevel(await context.register(), neededLevel.witnessLog, 'Cannot turn the witness log on');
   await context.changeRegister((document) => setKeepsWitnessLogs(document, true));
   context.reportProgress('The witness log is on');
   const facts = await gatherFacts(context);

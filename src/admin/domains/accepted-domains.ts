@@ -4,7 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { MAX_ACCEPTED_DOMAINS_BYTES } from '../../cluster/limits.ts';
 import { customersOf } from '../../cluster/register/configuration/customers.ts';
@@ -36,18 +36,13 @@ export async function describedDomains(context: AdminContext): Promise<readonly 
   return domainsFit(domains) ? domains : undefined;
 }
 
-/**
- * Runs after an upgrade, if every host can report its domains. Otherwise the first change of the domains moves them.
- */
-export async function moveDomainsToRegister(context: AdminContext): Promise<void> {
-  try {
-    if ((await context.hostReports()).some(({ reachable }) => !reachable)) return;
-    const domains = await describedDomains(context);
-    await context.changeRegister((document) => domains && setDomains(document, document.acceptedDomains ?? domains));
-  } catch (error) {
-    if (!isProblem(error)) throw error;
-    context.reportProgress(`The next change stores the accepted domains in the register: ${error.message}`);
-  }
+/** A conversion after an upgrade. Returns false while a host cannot report its domains. */
+export async function moveDomainsToRegister(context: AdminContext): Promise<boolean> {
+  if ((await context.register()).acceptedDomains !== undefined) return true;
+  if ((await context.hostReports()).some(({ reachable }) => !reachable)) return false;
+  const domains = await describedDomains(context);
+  await context.changeRegister((document) => domains && setDomains(document, document.acceptedDomains ?? domains));
+  return true;
 }
 
 /** `described` is the result of describedDomains. Problem('DomainRefused' | 'HostsSilent' | 'NoQuorum') */

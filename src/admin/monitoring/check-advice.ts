@@ -183,6 +183,11 @@ const advice: Readonly<Record<string, Advice>> = {
     next: 'Start every node, hub and access host. They exchange the key automatically.',
     page: 'docs/guide/security.md',
   },
+  ClusterVersion: {
+    title: 'An upgrade is unfinished',
+    next: 'Follow the error message. Get-ClusterVersion shows what the upgrade waits for.',
+    page: 'docs/operations/upgrade.md',
+  },
   AcmeRenewal: {
     title: 'A certificate cannot be obtained or renewed',
     next: 'Correct the cause, then run Enable-AcmeCertificate to retry at once.',

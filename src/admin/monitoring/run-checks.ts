@@ -11,6 +11,7 @@ import { organisationChecks } from '../organisation.ts';
 import { postmasterChecks } from '../recipients/postmaster.ts';
 import { storageLockChecks } from '../storage/storage-locks.ts';
 import { journalChecks } from '../transport-rules/journal-checks.ts';
+import { upgradeChecks } from '../upgrade/upgrade-checks.ts';
 import { backupChecks } from './backup-checks.ts';
 import { credentialChecks } from './credential-checks.ts';
 import { hostChecks } from './host-checks.ts';
@@ -45,6 +46,7 @@ export async function runChecks(context: AdminContext, looked?: CheckReports): P
       ...maintenanceChecks(facts.document),
       ...hostChecks(hosts, conditions, servedGroups(facts)),
       ...credentialChecks(context.hostName, facts.document, conditions),
+      ...upgradeChecks(context.hostName, facts.document, hosts),
       ...(await postmasterChecks(context, facts)),
       ...(await sendingLimitChecks(context, facts)),
       ...(await organisationChecks(context, facts)),

@@ -20,13 +20,16 @@ import { askDirectoryFrom, directorySettings } from './sign-in/directory-request
 
 /**
  * Records the GUID of a postmaster that the register names only by address, as an old register and the plan of a new
- * cluster do. It runs before a command can take that address away. Problem('NoQuorum')
+ * cluster do. It runs before a command can take that address away. Returns false if a storage group that may have the
+ * mailbox does not respond. Problem('NoQuorum')
  */
-export async function bindPostmaster(context: AdminContext): Promise<void> {
+export async function bindPostmaster(context: AdminContext): Promise<boolean> {
   const document = await context.register();
+  let isDone = true;
   for (const [server, { postmaster, postmasterGuid }] of Object.entries(document.clusteredMailboxServers)) {
     if (postmaster === undefined || postmasterGuid !== undefined) continue;
-    const { found } = await lookUp(context, postmaster);
+    const { found, isComplete } = await lookUp(context, postmaster);
+    isDone &&= found !== undefined || isComplete;
     if (found === undefined) continue;
     await context.changeRegister((current) => {
       const record = current.clusteredMailboxServers[server];
@@ -34,6 +37,7 @@ export async function bindPostmaster(context: AdminContext): Promise<void> {
       return isUnchanged ? setPostmaster(current, server, postmaster, found.mailbox.guid) : undefined;
     });
   }
+  return isDone;
 }
 
 /**

@@ -181,6 +181,7 @@ export class FakeCluster implements AdminContext {
   takeOvers: NonNullable<RegisterDocument['takeOvers']> = [];
   failoverTests: RegisterDocument['failoverTests'];
   takeoverMs: number | undefined;
+  keepsWitnessLogs: boolean | undefined = false;
   joining: RegisterDocument['joining'];
   described: Partial<RegisterDocument> = {};
   readonly admitted: string[] = [];
@@ -215,6 +216,7 @@ export class FakeCluster implements AdminContext {
       ...(this.takeoverMs === undefined ? {} : { takeoverMs: this.takeoverMs }),
       ...(this.joining === undefined ? {} : { joining: this.joining }),
       ...(this.secretsKeyId === undefined ? {} : { secretsKeyId: this.secretsKeyId }),
+      ...(this.keepsWitnessLogs === undefined ? {} : { keepsWitnessLogs: this.keepsWitnessLogs }),
       ...this.described,
       nodes: this.nodes,
       storageGroups: { ...this.others, [GROUP]: this.group },
@@ -252,10 +254,11 @@ export class FakeCluster implements AdminContext {
     this.imap = imap;
     this.clusterAddresses = clusterAddresses;
     this.takeoverMs = takeoverMs;
+    this.keepsWitnessLogs = changed.keepsWitnessLogs;
     this.failoverTests = failoverTests;
     this.joining = joining;
     const described =
-      /^(acc(epted|ount).*|alerts|networks|internet|pop|manageSieve|selfService|archive|maintenance|organisation|keepsWitnessLogs|domain[A-Z].*)$/;
+      /^(acc(epted|ount).*|alerts|networks|internet|pop|manageSieve|selfService|archive|maintenance|organisation|upgrade|domain[A-Z].*)$/;
     this.described = Object.fromEntries(Object.entries(changed).filter(([key, value]) => value && described.test(key)));
     const { [GROUP]: group, ...others } = storageGroups;
     this.group = present(group, 'The storage group stays');

@@ -1,25 +1,38 @@
 /**
- * Hubs and access hosts without copies announce no format level in the register, so they are queried. One that was not
- * upgraded would sign, forward and authenticate by the rules of the previous level.
+ * Finds the hosts that keep the format level from rising. Only nodes announce their version in the register, and only
+ * once they have joined, so every host is asked.
  */
-import { neededLevel } from '../../base/format-levels.ts';
-import { membersOf } from '../../cluster/register/format-level.ts';
-import type { RegisterDocument } from '../../cluster/register/register-document.ts';
-import type { AdminContext } from '../context.ts';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
+import { hostsNotReading, membersOf, needsLift } from '../../cluster/register/format-level.ts';
+import { isEvicted, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { HostReport } from '../context.ts';
 
-/** A sentence with the next step for each host that is not known to read `level`. */
-export async function frontEndsBehind(
-  context: AdminContext,
-  document: RegisterDocument,
-  level: number,
-): Promise<readonly string[]> {
-  if (level < neededLevel.frontEndLevels) return [];
-  const members = membersOf(document);
-  return (await context.hostReports()).flatMap(({ host, roles, reachable, highestLevel = 0 }) => {
-    const isFrontEnd = roles.includes('hub') || roles.includes('access');
-    if (!isFrontEnd || members.includes(host) || highestLevel >= level) return [];
-    return reachable
-      ? `${host} runs a version that does not read it. Install the new one there.`
-      : `${host} does not answer, so its version is unknown. Start it, or remove it with Remove-ClusterNode.`;
+export interface HostBehind {
+  readonly host: string;
+  /** False if it does not answer, so that its version is unknown. */
+  readonly isRunning: boolean;
+}
+
+/** In alphabetical order. A node that this host's configuration does not list yet counts as not answering. */
+export function hostsBehind(document: RegisterDocument, reports: readonly HostReport[]): readonly HostBehind[] {
+  const hosts = new Set([...reports.map(({ host }) => host), ...membersOf(document)]);
+  return [...hosts].sort().flatMap((host) => {
+    const { reachable = false, highestLevel = 0 } = reports.find((report) => report.host === host) ?? {};
+    if (isEvicted(document, host) || highestLevel >= HIGHEST_LEVEL) return [];
+    return { host, isRunning: reachable };
   });
+}
+
+/** The nodes whose entry in the register is still that of an earlier version. */
+export function nodesNotJoined(document: RegisterDocument): readonly string[] {
+  return needsLift(document) ? [] : hostsNotReading(document, HIGHEST_LEVEL);
+}
+
+/** The state of each host with its next step, in sentences. */
+export function describeBehind(behind: readonly HostBehind[]): string {
+  const sentenceOn = ({ host, isRunning }: HostBehind): string =>
+    isRunning
+      ? `${host} runs an earlier version. Install the new one there.`
+      : `${host} does not answer. Start it, or run Set-ClusterVersion -Without ${host} if it is dead.`;
+  return behind.map(sentenceOn).join(' ');
 }

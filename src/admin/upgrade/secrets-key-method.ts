@@ -1,6 +1,5 @@
-/** The request by which Set-ClusterVersion has its own host give an upgraded cluster its `secrets.key`. */
+/** The request by which a conversion has its own host give an upgraded cluster its `secrets.key`. */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { defineMethod } from '../../base/wire/method.ts';
 import { slowCall } from '../host-methods.ts';
 
@@ -8,6 +7,5 @@ import { slowCall } from '../host-methods.ts';
 export const introduceSecretsKeyMethod = defineMethod('introduce-secrets-key', {
   ...slowCall,
   callers: [],
-  level: neededLevel.secretsKey,
   response: v.array(v.string()),
 });

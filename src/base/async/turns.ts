@@ -42,6 +42,6 @@ export interface TurnTimes {
   readonly longestMs: number;
   /** The 99.9th percentile. */
   readonly most999Ms: number;
-  /** The most CPU time that one turn has used. Earlier versions do not report it. */
+  /** The most CPU time that one turn has used. */
   readonly mostProcessorMs?: number;
 }

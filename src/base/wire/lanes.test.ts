@@ -183,9 +183,3 @@ test('lanes: forty lanes have much to send: a short frame finds little of it in 
   giveReceipt(story.dataBytes);
   assert.equal(story.dataBytes, 2 * first + 'a NOOP'.length);
 });
-
-test('lanes: the other side is of a version that gives no receipts: nothing waits for them', () => {
-  const { story, sendMuch } = openCarrier();
-  sendMuch();
-  assert.equal(story.dataBytes, 40 * 60_000);
-});

@@ -57,10 +57,8 @@ export class Lanes {
   #lastNumber = 0;
   /** The bytes of all lanes that have been sent and have no receipt yet. */
   #inCarrierBytes = 0;
-  /** False until the peer sends a receipt. Earlier versions send none, and the shared window then does not apply. */
-  #getsReceipts = false;
-  /** The bytes that have arrived since the last receipt was sent. Undefined until the first receipt. */
-  #arrivedBytes: number | undefined;
+  /** The bytes that have arrived since the last receipt was sent. */
+  #arrivedBytes = 0;
   #isWaiting = false;
   #closed: string | undefined;
 
@@ -119,7 +117,7 @@ export class Lanes {
   #pump(): void {
     if (this.#isWaiting) return;
     for (const lane of this.#ready) {
-      if (this.#getsReceipts && this.#inCarrierBytes >= laneLimits.carrierWindows * this.#windowBytes) return;
+      if (this.#inCarrierBytes >= laneLimits.carrierWindows * this.#windowBytes) return;
       if (this.#carrier.unsentBytes >= laneLimits.carrierBytes) return this.#pumpLater();
       // A lane with more data goes to the back of the queue.
       this.#ready.delete(lane);
@@ -150,17 +148,14 @@ export class Lanes {
     this.#carrier.giveBack?.(frame);
   }
 
-  /** The first receipt is sent at once, so that the other side knows that receipts are supported. */
   #onArrived(bytes: number): void {
-    const isFirst = this.#arrivedBytes === undefined;
-    this.#arrivedBytes = (this.#arrivedBytes ?? 0) + bytes;
-    if (!isFirst && this.#arrivedBytes < laneLimits.receiptBytes) return;
+    this.#arrivedBytes += bytes;
+    if (this.#arrivedBytes < laneLimits.receiptBytes) return;
     this.#carrier.send(countOf(KIND.receipt, 0, this.#arrivedBytes));
     this.#arrivedBytes = 0;
   }
 
   #onReceipt(bytes: number): void {
-    this.#getsReceipts = true;
     this.#inCarrierBytes -= bytes;
     this.#pump();
   }

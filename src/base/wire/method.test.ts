@@ -1,13 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as v from 'valibot';
+import { HIGHEST_LEVEL } from '../format-levels.ts';
 import { Problem } from '../problem.ts';
 import { gateOf } from './callers.ts';
 import { BYTES, call, defineMethod, handler, handlersOf, type Peer } from './method.ts';
 import { count } from './schemas.ts';
 
 const about = { callers: ['hub'], timeoutMs: 700 } as const;
-const double = defineMethod('double', { ...about, level: 6, request: v.strictObject({ count }), response: count });
+const double = defineMethod('double', {
+  ...about,
+  level: HIGHEST_LEVEL,
+  request: v.strictObject({ count }),
+  response: count,
+});
 const reverse = defineMethod('reverse', { ...about, request: BYTES, response: BYTES });
 const nudge = defineMethod('nudge', about);
 
@@ -52,5 +58,5 @@ test('method: a host of another version: the problem says so, and what to do', a
   const odd = { ask: async () => Buffer.from('"many"') };
   await assert.rejects(call(odd, double, { count: 1 }), { code: 'AnswerInvalid', message: /different versions/ });
   const earlier = { ask: () => Promise.reject(new Problem('UnknownMethod', 'Cannot answer')) };
-  await assert.rejects(call(earlier, double, { count: 1 }), { code: 'UnknownMethod', message: /level 6. Update it/ });
+  await assert.rejects(call(earlier, double, { count: 1 }), { code: 'UnknownMethod', message: /level \d+. Update it/ });
 });

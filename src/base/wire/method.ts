@@ -8,7 +8,6 @@
 
 import * as v from 'valibot';
 import { asBuffer } from '../bytes.ts';
-import { FIRST_LEVEL } from '../format-levels.ts';
 import { isProblem, Problem } from '../problem.ts';
 import type { CallerRole, Gate } from './callers.ts';
 import type { RpcHandler } from './rpc.ts';
@@ -26,8 +25,8 @@ export interface Method<Q = unknown, A = unknown> {
   /** The roles that may call the method. A caller needs one of them. */
   readonly callers: readonly CallerRole[];
   readonly timeoutMs: number;
-  /** The highest format level of the first release with this method. Earlier releases respond with 'UnknownMethod'. */
-  readonly level: number;
+  /** Set on a method that the previous release lacks, and answers with 'UnknownMethod'. */
+  readonly level?: number;
 }
 
 type Frozen<T> = T extends Uint8Array ? T : T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T;
@@ -44,7 +43,7 @@ export const NOTHING = v.pipe(
   v.transform((): void => undefined),
 );
 
-interface Declaration<Q, A> extends Pick<Method, 'callers' | 'timeoutMs'>, Partial<Pick<Method, 'level'>> {
+interface Declaration<Q, A> extends Pick<Method, 'callers' | 'timeoutMs' | 'level'> {
   readonly request?: Q;
   readonly response?: A;
 }
@@ -53,7 +52,7 @@ export function defineMethod<Q extends v.GenericSchema = typeof NOTHING, A exten
   name: string,
   { request, response, ...rest }: Declaration<Q, A>,
 ): Method<Checked<Q>, Checked<A>> {
-  return { level: FIRST_LEVEL, ...rest, name, request: codecOf(request), response: codecOf(response) };
+  return { ...rest, name, request: codecOf(request), response: codecOf(response) };
 }
 
 function codecOf<T>(schema: v.GenericSchema = NOTHING): Codec<T> {
@@ -98,7 +97,7 @@ export async function call<Q, A>(
     body = await peer.ask(name, method.request.encode(request), timeoutMs);
     return method.response.decode(body);
   } catch (cause) {
-    if (isProblem(cause, 'UnknownMethod')) {
+    if (isProblem(cause, 'UnknownMethod') && level !== undefined) {
       const state = `the host that was asked runs a version below format level ${level}`;
       throw new Problem('UnknownMethod', `Cannot ask for ${name}: ${state}. Update it; see Get-ClusterVersion.`);
     }

@@ -8,9 +8,9 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
+import { needsLift } from '../register/format-level.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import type { AcceptorReply } from '../votes/acceptor.ts';
-import { needsLift } from '../votes/needs-lift.ts';
 
 /** A vote also seems outdated while another host changes the set, which takes less time than this. */
 const OUTDATED_FOR_MS = 5_000;

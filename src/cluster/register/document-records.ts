@@ -12,7 +12,6 @@ export interface JoinRecord {
   readonly host?: string;
   /**
    * Absent: a node without copies. `with-copies`: it also gets what administrators need, and takes copies with that.
-   * From format level 7 on.
    */
   readonly kind?: 'witness' | 'with-copies';
   /** The machine that presented the token first. */

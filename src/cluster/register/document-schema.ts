@@ -309,6 +309,7 @@ const documentSchema = v.pipe(
     clusterId: name,
     version: count,
     formatLevel: optional(count),
+    upgrade: optional(fields({ isHeld: optional(truth), readyMs: optional(count), pending: optional(names) })),
     nodes: named(node, MAX_NODES),
     storageGroups: named(storageGroup, MAX_STORAGE_GROUPS),
     clusteredMailboxServers: named(clusteredMailboxServer, MAX_CLUSTERED_MAILBOX_SERVERS),

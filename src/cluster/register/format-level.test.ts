@@ -4,13 +4,7 @@ import { documentOf } from '../testing/documents.ts';
 import type { SoftwareFormats } from './document-records.ts';
 import { parseRegisterDocument } from './document-schema.ts';
 import { renewLease, startNode } from './failover/changes.ts';
-import {
-  formatLevelOf,
-  highestCommonLevel,
-  hostsNotReading,
-  raiseFormatLevel,
-  unreadableLevel,
-} from './format-level.ts';
+import { formatLevelOf, hostsNotReading, unreadableLevel } from './format-level.ts';
 import type { RegisterDocument } from './register-document.ts';
 
 const earlier: SoftwareFormats = { lowest: 1, highest: 1, software: '1.0.0' };
@@ -28,21 +22,6 @@ test('format level: a register that says nothing: the first level, and hosts tha
   assert.equal(formatLevelOf(document), 1);
   assert.deepEqual(hostsNotReading(document, 1), []);
   assert.deepEqual(hostsNotReading(document, 2), ['A', 'B']);
-  assert.equal(highestCommonLevel(document), 1);
-});
-
-test('format level: raised when every host with a copy has announced that it reads it, and not before', () => {
-  const one = joined(documentOf(), 'A', present);
-  assert.equal(raiseFormatLevel(one, 2), undefined, 'B was never heard of');
-  const both = joined(one, 'B', present);
-  assert.equal(highestCommonLevel(both), 2);
-  assert.equal(raiseFormatLevel(both, 3), undefined);
-  const raised = raiseFormatLevel(both, 2);
-  assert.equal(raised?.formatLevel, 2);
-  assert.equal(raised?.version, both.version + 1);
-  assert.equal(raiseFormatLevel(raised ?? both, 1), undefined, 'it never falls');
-  const back = joined(both, 'B', earlier);
-  assert.equal(raiseFormatLevel(back, 2), undefined, 'B went back in time');
 });
 
 test('format level: what a host announced outlives the renewals of its lease', () => {
@@ -53,7 +32,7 @@ test('format level: what a host announced outlives the renewals of its lease', (
 
 test('format level: a host that does not read it does not join, whether it is too old or too new, and says what to do', () => {
   const both = joined(joined(documentOf(), 'A', present), 'B', present);
-  const raised = raiseFormatLevel(both, 2) ?? both;
+  const raised = { ...both, formatLevel: 2 };
   assert.equal(startNode(raised, 'B', earlier), undefined);
   assert.equal(unreadableLevel(raised, 'B', earlier)?.code, 'FormatLevelUnreadable');
   assert.match(

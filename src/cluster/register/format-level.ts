@@ -1,7 +1,7 @@
 /**
  * Format levels let hosts with different software versions agree on formats (C11): kinds of records, frames between
  * copies, fields of the register. Each version reads a range of levels. The register holds the level at which the
- * cluster writes. Only an administrator raises it, because until then a host can still be downgraded.
+ * cluster writes. Until it rises (upgrade.ts), a host can still be downgraded.
  *
  * A level only rises, and never above what every member has announced in the register. A host that cannot read it does
  * not join. Both are decided on the same document, so whichever comes first is seen by the other.
@@ -9,26 +9,33 @@
 import { FIRST_LEVEL, HIGHEST_LEVEL, PREVIOUS_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { hostOf } from '../copy-name.ts';
-import type { FormatRange } from './document-records.ts';
-import { member, type NodeRecord, type RegisterDocument } from './register-document.ts';
+import type { FormatRange, SoftwareFormats } from './document-records.ts';
+import { member, type RegisterDocument } from './register-document.ts';
 
-/** What this version of the software reads; it writes at any of these levels. */
+/** The levels at which this version runs. It opens the data of every level. */
 export const formatRange: FormatRange = { lowest: PREVIOUS_LEVEL, highest: HIGHEST_LEVEL };
 
 export function formatLevelOf(document: RegisterDocument): number {
   return document.formatLevel ?? FIRST_LEVEL;
 }
 
-export function announcedBy(node: NodeRecord | undefined): FormatRange {
+/** Whether the level is too low for this version to serve at. Its hosts then wait (service/upgrade/lift-wait.ts). */
+export function needsLift(document: RegisterDocument): boolean {
+  return formatLevelOf(document) < PREVIOUS_LEVEL;
+}
+
+type Announcement = { readonly formats?: SoftwareFormats | undefined } | undefined;
+
+export function announcedBy(node: Announcement): FormatRange {
   return node?.formats ?? { lowest: FIRST_LEVEL, highest: FIRST_LEVEL };
 }
 
-/** The build is appended as SemVer build metadata, so that hosts of earlier versions store it unchanged. */
+/** The build is appended as SemVer build metadata. */
 export function softwareName(version: string, build: string | undefined): string {
   return build === undefined ? version : `${version}+${build}`;
 }
 
-export function softwareOf(node: NodeRecord | undefined): { version: string | null; build: string | null } {
+export function softwareOf(node: Announcement): { version: string | null; build: string | null } {
   const [version = null, build = null] = node?.formats?.software.split('+') ?? [];
   return { version, build };
 }
@@ -47,21 +54,6 @@ export function membersOf(document: RegisterDocument): readonly string[] {
 /** Members that would be shut out if the cluster wrote at `level`. */
 export function hostsNotReading(document: RegisterDocument, level: number): readonly string[] {
   return membersOf(document).filter((host) => !reads(announcedBy(member(document.nodes, host)), level));
-}
-
-/** The highest level that every member reads; the present one when there is no higher. */
-export function highestCommonLevel(document: RegisterDocument): number {
-  const highest = membersOf(document).map((host) => announcedBy(member(document.nodes, host)).highest);
-  const level = Math.min(...highest);
-  return Number.isFinite(level) && hostsNotReading(document, level).length === 0
-    ? Math.max(level, formatLevelOf(document))
-    : formatLevelOf(document);
-}
-
-/** For Set-ClusterVersion. Undefined if `level` is not higher, or a member cannot read it. */
-export function raiseFormatLevel(document: RegisterDocument, level: number): RegisterDocument | undefined {
-  if (level <= formatLevelOf(document) || hostsNotReading(document, level).length > 0) return undefined;
-  return { ...document, version: document.version + 1, formatLevel: level };
 }
 
 /** Hosts of earlier versions would not know what is written from `needed` on. Problem('FormatLevelTooLow') */

@@ -56,9 +56,9 @@ export interface NodeRecord {
   readonly lease: number;
   /** The format levels that its running software reads. Absent: the software predates format levels. */
   readonly formats?: SoftwareFormats;
-  /** The state of its front ends, as it reports it. Absent: open, or it has none. From format level 3 on. */
+  /** The state of its front ends, as it reports it. Absent: open, or it has none. */
   readonly door?: FrontEndState;
-  /** The times that it uses (takeover-times.ts). Absent: the defaults. From format level 3 on. */
+  /** The times that it uses (takeover-times.ts). Absent: the defaults. */
   readonly times?: TakeoverTimes;
 }
 
@@ -80,13 +80,13 @@ export interface LossyFailover {
   readonly cause: 'dial' | 'forced-after' | 'administrator';
   /** The administrator went back to an earlier point, so later data is restored only on request. */
   readonly isSetBack?: boolean;
-  /** The administrator forced the quorum (quorum/forced-register.ts). From format level 8 on. */
+  /** The administrator forced the quorum (quorum/forced-register.ts). */
   readonly isQuorumForced?: boolean;
   /** The successor missed that epoch, so it sets aside the records of its log after the point (C14). */
   readonly switchPoint?: SwitchPoint;
   /** Oldest first (uid-gaps.ts). */
   readonly earlierGaps?: readonly UidGap[];
-  /** Added by the command after the activation. From format level 9 on. */
+  /** Added by the command after the activation. */
   readonly archive?: ArchiveFetch;
 }
 
@@ -111,7 +111,7 @@ export interface CopyTraits {
   readonly isManual?: boolean;
   /** Set for a standby copy: no commit waits for it, it is never in sync, and only an administrator activates it. */
   readonly standby?: StandbyLag;
-  /** The cluster has added it, and it has not caught up yet (placement/wanted-copies.ts). From format level 7 on. */
+  /** The cluster has added it, and it has not caught up yet (placement/wanted-copies.ts). */
   readonly isFilling?: boolean;
 }
 
@@ -148,35 +148,35 @@ export interface StorageGroupRecord {
   readonly mode: ReplicationMode;
   /** In the order of preference. */
   readonly copies: readonly string[];
-  /** The cluster adds copies while there are fewer (placement/wanted-copies.ts). From format level 7 on. */
+  /** The cluster adds copies while there are fewer (placement/wanted-copies.ts). */
   readonly wantedCopies?: number;
-  /** By copy. From format level 3 on. */
+  /** By copy. */
   readonly traits?: Readonly<Record<string, CopyTraits>>;
-  /** By host: where its copy listens. Absent: as the hosts' files say. From format level 5 on. */
+  /** By host: where its copy listens. Absent: as the hosts' files say. */
   readonly ports?: Readonly<Record<string, number>>;
   /** All `copies` share one set of files (SCC), so any owner has everything. */
   readonly sharedStorage: boolean;
-  /** On shared storage: the copies whose process may have the files open. From format level 3 on. */
+  /** On shared storage: the copies whose process may have the files open. */
   readonly openedBy?: readonly string[];
   /** On shared storage: the command that fences a host before a failover. Absent: an administrator does that. */
   readonly fenceCommand?: string;
-  /** For shared storage that only its owner mounts. Absent: all hosts mount it. From format level 5 on. */
+  /** For shared storage that only its owner mounts. Absent: all hosts mount it. */
   readonly attachment?: Attachment;
   readonly circularLogging: boolean;
   /** Whether a copy that was away for too long is reseeded automatically. Absent: yes. */
   readonly automaticSeeding?: boolean;
-  /** Absent: the defaults. From format level 7 on. */
+  /** Absent: the defaults. */
   readonly provisioning?: Provisioning;
   /** The administrator's comment, by suspended copy. */
   readonly suspended: Readonly<Record<string, string>>;
   readonly lossy?: LossyFailover;
   /** The points that some copy may not have passed, oldest first. */
   readonly switchPoints?: readonly SwitchPoint[];
-  /** Until the copies that it names have followed again. From format level 8 on. */
+  /** Until the copies that it names have followed again. */
   readonly unverified?: UnverifiedStart;
-  /** Oldest first. From format level 8 on. */
+  /** Oldest first. */
   readonly forks?: readonly Fork[];
-  /** While all in-sync copies are on one machine, after they were on two. From format level 9 on. */
+  /** While all in-sync copies are on one machine, after they were on two. */
   readonly base?: LogBase;
   /** Only together with `base`. */
   readonly witnessLog?: WitnessLog;
@@ -200,7 +200,7 @@ export type FailbackPolicy =
   | { readonly policy: 'prevent' | 'immediate' }
   | { readonly policy: 'window'; readonly fromHour: number; readonly toHour: number };
 
-/** The addresses by which clients reach the cluster, whichever host holds them. From format level 3 on. */
+/** The addresses by which clients reach the cluster, whichever host holds them. */
 export interface FloatingAddresses {
   /** `192.0.2.20` or `192.0.2.20/24`. */
   readonly addresses?: readonly string[];
@@ -220,7 +220,7 @@ export interface ClusteredMailboxServerRecord extends FloatingAddresses {
   readonly failback?: FailbackPolicy;
   /** The address of the mailbox that receives mail for postmaster. Absent: none was chosen. */
   readonly postmaster?: string;
-  /** From format level 8 on. With it, `postmaster` is only the address that the mailbox had when it was chosen. */
+  /** With it, `postmaster` is only the address that the mailbox had when it was chosen. */
   readonly postmasterGuid?: string;
   /** Set by Stop-ClusteredMailboxServer; nothing of it is mounted until Start. */
   readonly stopped?: { readonly reason: string };
@@ -241,7 +241,7 @@ export interface HostPlace {
   readonly copyPorts: Readonly<Record<string, number>>;
   /** By network. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** The key of its certificate, which invalidates earlier ones of this name. Written from format level 2 on. */
+  /** The key of its certificate, which invalidates earlier ones of this name. */
   readonly key?: string;
   /** The host itself has reported a new location, so `addresses` apply as well. */
   readonly isOwn?: boolean;
@@ -257,7 +257,7 @@ export interface OrganisationRecord {
   readonly version: number;
   /** Distinguishes two changes that got the same version, before and after a loss. */
   readonly stamp: string;
-  /** The digest of the mail policy in that version. Absent: there is none. From format level 8 on. */
+  /** The digest of the mail policy in that version. Absent: there is none. */
   readonly policy?: string;
 }
 
@@ -292,71 +292,79 @@ export interface Provisioning {
   readonly targetBytes?: number;
 }
 
+/** The state of an unfinished upgrade (upgrade.ts). */
+export interface UpgradeRecord {
+  /** Set-ClusterVersion -Hold: the level does not rise by itself. */
+  readonly isHeld?: boolean;
+  /** Since when every host runs the new version, by the latest of their wall clocks. */
+  readonly readyMs?: number;
+  /** The conversions that are still due after the level has risen. */
+  readonly pending?: readonly string[];
+}
+
 export interface RegisterDocument {
   readonly clusterId: string;
   readonly version: number;
   /** The level at which the cluster writes (format-level.ts). Absent: the first one. */
   readonly formatLevel?: number;
+  readonly upgrade?: UpgradeRecord;
   readonly nodes: Readonly<Record<string, NodeRecord>>;
   readonly storageGroups: Readonly<Record<string, StorageGroupRecord>>;
   readonly clusteredMailboxServers: Readonly<Record<string, ClusteredMailboxServerRecord>>;
   /** Nodes that were evicted and not added again. A node that returns finds out here. */
   readonly evicted?: readonly string[];
-  /** By host. From format level 7 on. */
+  /** By host. */
   readonly locations?: Readonly<Record<string, HostLocation>>;
-  /** By node. From format level 7 on. */
+  /** By node. */
   readonly maintenance?: Readonly<Record<string, NodeMaintenance>>;
   /** Nodes that were added since the cluster was formed, for hosts that missed the command. */
   readonly places?: Readonly<Record<string, HostPlace>>;
-  /** The certificate keys of hosts that are not in `places` (host-keys.ts). From format level 3 on. */
+  /** The certificate keys of hosts that are not in `places` (host-keys.ts). */
   readonly keys?: Readonly<Record<string, string>>;
-  /** Absent: as the hosts' files say (description.ts). From format level 5 on. */
+  /** Absent: as the hosts' files say (description.ts). */
   readonly acceptedDomains?: readonly string[];
   /** Absent: as the hosts' files say, like `acceptedDomains`. */
   readonly networks?: readonly Pick<ClusterNetwork, 'name' | 'role' | 'priority' | 'heartbeat'>[];
-  /** The settings of all hubs; missing ones have their defaults. From format level 3 on. */
+  /** The settings of all hubs; missing ones have their defaults. */
   readonly transport?: HubSettings;
-  /** The settings of IMAP. From format level 3 on. */
+  /** The settings of IMAP. */
   readonly imap?: Partial<ValuesOf<typeof imapSettings>>;
-  /** The settings of POP3, ManageSieve and the self-service page. From format level 7 on. */
+  /** The settings of POP3, ManageSieve and the self-service page. */
   readonly pop?: NonNullable<SwitchedProtocols['pop']>;
   readonly manageSieve?: NonNullable<SwitchedProtocols['manageSieve']>;
   readonly selfService?: NonNullable<SwitchedProtocols['selfService']>;
-  /** From format level 8 on. */
   readonly accountPolicy?: Partial<AccountPolicy>;
-  /** The public name and related settings. From format level 7 on. */
+  /** The public name and related settings. */
   readonly internet?: Partial<InternetSettings>;
-  /** From format level 8 on. */
   readonly alerts?: AlertSettings;
-  /** Absent: nothing was set yet, or each storage group has its own. From format level 7 on. */
+  /** Absent: nothing was set yet, or each storage group has its own. */
   readonly organisation?: OrganisationRecord;
-  /** Absent: none is enabled. From format level 7 on. */
+  /** Absent: none is enabled. */
   readonly archive?: ArchiveRecord;
   readonly restored?: RestoredRecord;
   readonly clusterAddresses?: FloatingAddresses;
   /** By login name. */
   readonly administrators?: Readonly<Record<string, AdministratorRecord>>;
-  /** Administrators who are bound to domains (administrators.ts). From format level 7 on. */
+  /** Administrators who are bound to domains (administrators.ts). */
   readonly domainAdministrators?: Readonly<Record<string, AdministratorRecord>>;
-  /** From format level 7 on. */
   readonly domainLimits?: LimitsByDomain;
-  /** By canonical name (domain-ids.ts). From format level 8 on. */
+  /** By canonical name (domain-ids.ts). */
   readonly domainIds?: Readonly<Record<string, DomainIdentity>>;
-  /** By canonical name. Read it with `customersOf` (customers.ts). From format level 9 on. */
+  /** By canonical name. Read it with `customersOf` (customers.ts). */
   readonly domainCustomers?: Readonly<Record<string, string>>;
   /** The last failovers, oldest first. */
   readonly takeOvers?: readonly PastFailover[];
   /** The last runs of Test-Failover, oldest first. */
   readonly failoverTests?: readonly FailoverTest[];
-  /** The grace, as set by Set-Cluster -TakeoverTime. Absent: never changed. From format level 3 on. */
+  /** The grace, as set by Set-Cluster -TakeoverTime. Absent: never changed. */
   readonly takeoverMs?: number;
-  /** Set-Cluster -WitnessLog. Absent: off. From format level 9 on. */
+  /** Set-Cluster -WitnessLog. Absent: never set, and off until the upgrade finishes (upgrade.ts). */
   readonly keepsWitnessLogs?: boolean;
   /** Join tokens, by the hash of their secret. */
   readonly joining?: Readonly<Record<string, JoinRecord>>;
-  /** The id of the key in `secrets.key` that seals. Absent: the heartbeat key seals. From format level 9 on. */
+  /** The id of the key in `secrets.key` that seals. Absent: the heartbeat key seals. */
   readonly secretsKeyId?: string;
-  /** While Update-ClusterCredentials is unfinished. From format level 9 on. */
+  /** While Update-ClusterCredentials is unfinished. */
   readonly credentialReplacement?: CredentialReplacement;
   /** The vote set that was decided last. Absent while it is the one that the cluster was formed with. */
   readonly votes?: VoteSet;

@@ -8,10 +8,10 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, type Problem } from '../../base/problem.ts';
+import { needsLift } from '../register/format-level.ts';
 import type { RegisterValue } from '../register/register-value.ts';
 import { majorityOf } from '../register/vote-set.ts';
 import { type Accepted, type Ballot, compareBallots, highestAccepted } from './acceptor.ts';
-import { needsLift } from './needs-lift.ts';
 import { beginBranch, type ComparisonRules, compareBranches, type Fork, type HeldValue } from './vote-comparison.ts';
 import { type SurveyResponse, VoteSurvey } from './vote-survey.ts';
 import type { WatchedAcceptor } from './watched-acceptor.ts';

@@ -9,8 +9,8 @@ import { reasonToRead, withAnnouncedRenewals } from '../decisions/watch.ts';
 import type { Announced, Announcements } from '../heartbeat/announcements.ts';
 import { type ClockReading, elapsedMs, readClock } from '../lease.ts';
 import { MAX_BALLOT_LEAP } from '../limits.ts';
+import { needsLift } from '../register/format-level.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
-import { needsLift } from './needs-lift.ts';
 import type { WatchedAcceptor } from './watched-acceptor.ts';
 
 export interface WatchCacheOptions {

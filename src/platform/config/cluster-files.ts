@@ -102,7 +102,7 @@ export const hostFiles = {
   lastLogins: (dataFolder: string, role: string) => join(dataFolder, `last-logins-${role}.json`),
   /** The answers that `holdfast setup` was given. */
   setup: (dataFolder: string) => join(dataFolder, 'setup.json'),
-  /** The cluster's format level, which the hub's queues need. */
+  /** The cluster's format level (level-note.ts). */
   formatLevel: (dataFolder: string) => join(dataFolder, 'format-level.json'),
   /** The register's takeover time, as last seen. */
   takeoverTime: (dataFolder: string) => join(dataFolder, 'takeover-time.json'),

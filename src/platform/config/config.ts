@@ -206,7 +206,7 @@ const configSchema = fields({
   tagSeparator: v.exactOptional(v.pipe(v.string(), v.regex(/^[-+=_#]?$/, 'one of + - = _ # is expected, or nothing'))),
   /** Allows logins without TLS, which is only sensible if clients connect over loopback. */
   allowPlaintextLogin: writtenBoolean,
-  /** Allows the HTTP interface without TLS beyond loopback. Defaults to true, as before this setting existed. */
+  /** Allows the HTTP interface without TLS beyond loopback. Default: false. */
   allowPlaintextApi: v.exactOptional(writtenBoolean),
   alerts: v.exactOptional(alertsSchema),
 });

@@ -53,6 +53,8 @@ export interface AdminServiceOptions {
   readonly context: (onProgress: OnProgress, scope?: CommandScope) => AdminContext;
   /** The handlers of all requests that are not commands. */
   readonly handlers: readonly RequestHandler[];
+  /** Throws if the host cannot run this command yet. */
+  readonly admit?: (command: string) => Promise<void>;
   readonly audit: Auditing['log'];
   readonly clock: Clock;
   readonly logger: Logger;
@@ -99,6 +101,7 @@ export class AdminService {
     const { config, logger } = this.#options;
     if (!takesCommands(config)) throw onlyVotes(config.host);
     const { request, caller, origin } = identifyCaller(JSON.parse(body.toString('utf8')), sender);
+    await this.#options.admit?.(String((request as { command?: unknown } | undefined)?.command));
     const by = caller.name === null ? {} : { administrator: caller.name };
     const { loggedParts } = await loadCommands();
     logger.info({ from: sender.from, ...by, ...loggedParts(request) }, 'command');

@@ -5,11 +5,11 @@
 import type { CopyReport, HostProbe, HostReport } from '../../admin/context.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
+import type { SoftwareFormats } from '../../cluster/register/document-records.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import type { HostLinks } from '../../processes/common/host-links.ts';
@@ -23,6 +23,7 @@ const PROBE_LIMIT_MS = 2_000;
 
 export interface ClusterReportsOptions {
   readonly config: HostConfig;
+  readonly formats: SoftwareFormats;
   readonly cluster: ClusterService;
   readonly copies: HostCopies;
   readonly frontEnds: HostFrontEnds;
@@ -82,19 +83,19 @@ export class ClusterReports {
   }
 
   ofHosts(): Promise<readonly HostReport[]> {
-    const { config, links, networks, clock } = this.#options;
+    const { config, links, networks, formats, clock } = this.#options;
     return Promise.all(
       config.hosts.map(async ({ name, roles }) => {
         const reached = { host: name, reachable: true, roles };
         if (name === config.host)
-          return { ...reached, links: networks.status(), clockAheadMs: 0, highestLevel: HIGHEST_LEVEL };
+          return { ...reached, links: networks.status(), clockAheadMs: 0, highestLevel: formats.highest, formats };
         try {
           const askedMs = clock.wallMs();
           const response = await links.ask(name, hostMethods.ping, undefined);
-          const { wallMs, links: heard = [], storageGroups, highestLevel } = response;
+          const { wallMs, links: heard = [], storageGroups, ...versions } = response;
           const clockAheadMs = wallMs === undefined ? {} : { clockAheadMs: wallMs - (askedMs + clock.wallMs()) / 2 };
           const listed = storageGroups === undefined ? {} : { storageGroups };
-          return { ...reached, links: heard, highestLevel, ...clockAheadMs, ...listed };
+          return { ...reached, links: heard, ...versions, ...clockAheadMs, ...listed };
         } catch (error) {
           if (!isProblem(error)) throw error;
           return { host: name, reachable: false, roles };
@@ -119,16 +120,16 @@ export class ClusterReports {
 
   async probe(hosts: readonly string[], storageGroups: readonly string[]): Promise<readonly HostProbe[]> {
     const { config, links } = this.#options;
-    const probeOn = async (host: string): Promise<readonly HostProbe[]> => {
-      if (host === config.host) return [await this.localProbe(storageGroups)];
+    const probeOn = async (host: string): Promise<HostProbe> => {
+      if (host === config.host) return await this.localProbe(storageGroups);
       try {
-        return [await links.ask(host, hostMethods.probe, storageGroups, PROBE_LIMIT_MS + REPORT_TIMEOUT_MS)];
+        return await links.ask(host, hostMethods.probe, storageGroups, PROBE_LIMIT_MS + REPORT_TIMEOUT_MS);
       } catch (error) {
         if (!isProblem(error)) throw error;
-        return error.code === 'UnknownMethod' ? [] : [silentProbe(config, host, storageGroups)];
+        return silentProbe(config, host, storageGroups);
       }
     };
-    return (await Promise.all(hosts.map(probeOn))).flat();
+    return await Promise.all(hosts.map(probeOn));
   }
 }
 

@@ -4,15 +4,13 @@
  */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { introduceSecretsKeyMethod } from '../../admin/upgrade/secrets-key-method.ts';
 import { credentialMethods } from '../../admin/security/credential-methods.ts';
+import { introduceSecretsKeyMethod } from '../../admin/upgrade/secrets-key-method.ts';
 import { BoundedMutex } from '../../base/async/mutex.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { ignoreProblem, isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { handler, type Method, type ResponseOf } from '../../base/wire/method.ts';
 import { hasReached, REPLACEMENT_COMMAND } from '../../cluster/credentials/replacement.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { issueCertificate } from '../../platform/certificates/certificates.ts';
 import { readHostTrust } from '../../platform/certificates/host-trust.ts';
@@ -65,7 +63,7 @@ export class HostCredentials {
 
   /** Called for each poll of the register. It never rejects: the next poll tries again. */
   async seen(document: RegisterDocument): Promise<void> {
-    if (this.#isCatchingUp || formatLevelOf(document) < neededLevel.secretsKey) return;
+    if (this.#isCatchingUp) return;
     this.#isCatchingUp = true;
     try {
       await this.#catchUp(document);

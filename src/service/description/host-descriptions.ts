@@ -2,7 +2,6 @@
 import { access, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sha256 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { isMissing, isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { defineMethod, handler, type MethodHandler } from '../../base/wire/method.ts';
 import { text, unchecked } from '../../base/wire/schemas.ts';
@@ -31,7 +30,6 @@ export interface HostDescription {
 const describeHostMethod = defineMethod('describe-host', {
   callers: ['mailbox'],
   timeoutMs: 1_500,
-  level: neededLevel.archive,
   request: text(64),
   response: unchecked<Known | null>(),
 });

@@ -11,7 +11,6 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { isAbsolute, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { assert, present } from '../../base/assert.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { setAddresses } from '../../cluster/addresses/address-changes.ts';
 import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/heartbeat-codec.ts';
@@ -29,6 +28,7 @@ import { compose, formCluster } from '../../cluster/register/failover/changes.ts
 import { setTakeoverTime } from '../../cluster/register/failover/takeover-times.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { withDefaultProtections } from '../../cluster/register/upgrade.ts';
 import {
   type CertificateAuthority,
   type CertificateRequest,
@@ -46,12 +46,12 @@ import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts'
 import { type ClusterMarker, readMarker, writeMarker } from '../../platform/config/cluster-marker.ts';
 import { type HostConfig, parseConfig } from '../../platform/config/config.ts';
 import { hostEntry } from '../../platform/config/config-lookups.ts';
+import { writeLevelNote } from '../../platform/config/level-note.ts';
 import { holdsSecretsKey, keyId, newKey, writeKeyRing } from '../../platform/config/secrets-key.ts';
 import { writeTakeoverNote } from '../../platform/config/takeover-note.ts';
 import { FOLDER_LOCK_NAME } from '../../platform/disk/folder-lock.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
 import { machineClock } from '../../platform/process/machine.ts';
-import { advisedSendingLimits } from '../../settings/transport-settings.ts';
 import { type ClusterSpecification, configurationsOf, firstCopies } from './cluster-specification.ts';
 import { makeRegister } from './first-register.ts';
 
@@ -101,7 +101,7 @@ export interface Founding {
   /** If absent, a new authority is created. */
   readonly authority?: CertificateAuthority | undefined;
   readonly heartbeatKey?: Buffer | undefined;
-  /** In hex. Below format level 9 there is none. */
+  /** In hex. Default: a new one. */
   readonly secretsKey?: string | undefined;
 }
 
@@ -179,7 +179,7 @@ async function fill(folder: string, founding: Founding): Promise<void> {
   const authority = founding.authority ?? (await createAuthority(clusterName, clusterId, machineClock.wallMs()));
   const token = newApiToken();
   const heartbeatKey = founding.heartbeatKey ?? randomBytes(HEARTBEAT_KEY_BYTES);
-  const { secretsKey = formatLevelOf(document) < neededLevel.secretsKey ? undefined : newKey() } = founding;
+  const { secretsKey = newKey() } = founding;
   await makeAuthorityAndAdministrator(folder, clusterName, authority, token);
   const { witness, quorumDisk } = present(configurations[0], 'A cluster has hosts');
   const votes = witness !== undefined && 'share' in witness ? witness.share : quorumDisk;
@@ -195,9 +195,10 @@ async function fill(folder: string, founding: Founding): Promise<void> {
     const dataFolder = clusterFiles.host(folder, config.host);
     await makeHost(dataFolder, config, { issue, tokenSha256, addresses });
     writeFileSync(hostFiles.heartbeatKey(dataFolder), heartbeatKey, { mode: 0o600 });
-    if (secretsKey !== undefined && holdsSecretsKey(hostEntry(config, config.host)))
+    if (holdsSecretsKey(hostEntry(config, config.host)))
       writeKeyRing(hostFiles.secretsKey(dataFolder), { current: secretsKey, others: [] });
     writeTakeoverNote(dataFolder, document.takeoverMs);
+    writeLevelNote(dataFolder, formatLevelOf(document));
     keys.set(config.host, keyIn(dataFolder));
   }
   for (const config of configurations) writeConfiguration(folder, withKeys(config, keys));
@@ -345,8 +346,6 @@ function firstDocument(specification: ClusterSpecification, clusterId: string): 
     (current) => (addresses.length === 0 ? undefined : setAddresses(current, server, { addresses, command })),
   ]);
   const settings = {
-    transport: { sendingLimits: advisedSendingLimits },
-    keepsWitnessLogs: true,
     accountPolicy: { allowsPublishing: true },
     ...(specification.manageSieve !== false && { manageSieve: { isEnabled: true } }),
     ...(specification.selfService !== false && {
@@ -355,5 +354,5 @@ function firstDocument(specification: ClusterSpecification, clusterId: string): 
     ...(specification.pop3 === true && { pop: { isEnabled: true } }),
   };
   // All these settings belong to the register's first change, so its version stays that of formation.
-  return { ...(decided ?? formed), ...settings, version: formed.version };
+  return { ...withDefaultProtections(decided ?? formed), ...settings, version: formed.version };
 }

@@ -16,7 +16,6 @@ import { DirectoryPlaces } from '../../admin/placement/directory-places.ts';
 import { openSessionsMethod } from '../../admin/recipients/access/session-methods.ts';
 import { lastLoginsMethod, recentLoginsMethod } from '../../admin/recipients/sign-in/login-methods.ts';
 import { transferMethods } from '../../admin/transfer-methods.ts';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { handler } from '../../base/wire/method.ts';
 import { cachedAmong } from '../../directory/recipient-cache.ts';
 import { checkEtcd } from '../../integrations/etcd/check-etcd.ts';
@@ -66,7 +65,8 @@ function statusHandlers(parts: HandlerParts): readonly RequestHandler[] {
       links: parts.networks.status(),
       wallMs: clock.wallMs(),
       storageGroups: config.clusteredMailboxServer.storageGroups,
-      highestLevel: HIGHEST_LEVEL,
+      highestLevel: parts.formats.highest,
+      formats: parts.formats,
     })),
     handler(hostMethods.copyReports, () => contexts.reports.local()),
     handler(hostMethods.condition, () => parts.conditions.own()),

@@ -16,7 +16,7 @@ const UNUSED = /^(fetched|discarded)-/;
 const OWNER_FILE = 'owner.json';
 const ownerSchema = v.object({ storageGroup: v.string(), mailbox: v.string() });
 
-/** `mailbox` is its GUID, or its address below format level 8. */
+/** `mailbox` is its GUID, or its address in a note of 0.3.0. */
 export type DownloadsOwner = v.InferOutput<typeof ownerSchema>;
 
 export interface LeftoverParts {

@@ -151,18 +151,17 @@ export class WitnessAlarm {
     const senders = hosts.map(async (host, index) => {
       const hasAccess = host.roles.includes('access') && !host.roles.includes('mailbox');
       if (index === ownIndex || !(hasAccess || isAlarmHost(host))) return [];
-      return [{ ...(await this.#askSender(host.name, hasAccess)), goesFirst: hasAccess || index < ownIndex }];
+      return [{ ...(await this.#askSender(host.name)), goesFirst: hasAccess || index < ownIndex }];
     });
     return (await Promise.all(senders)).flat();
   }
 
-  /** In an earlier release, only an access host sends alerts. */
-  async #askSender(host: string, hasAccess: boolean): Promise<AlertSender> {
+  async #askSender(host: string): Promise<AlertSender> {
     try {
       return await this.#options.links.ask(host, alertSenderMethod, undefined);
     } catch (error) {
       if (!isProblem(error)) throw error;
-      return { sendsAlerts: hasAccess && error.code === 'UnknownMethod', hasAlertFile: false, hasRaised: false };
+      return { sendsAlerts: false, hasAlertFile: false, hasRaised: false };
     }
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Merges the storage groups' settings. Below format level 7 each has its own, and a fault may have left them different.
+ * Merges the storage groups' settings. In the data of 0.2.0 each has its own, and a fault may have left them different.
  */
 
 export interface Setting {

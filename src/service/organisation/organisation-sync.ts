@@ -8,7 +8,6 @@
  * it. Each node does this for its active storage groups, and a command does it for all.
  */
 import type { Clock } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Method, ResponseOf } from '../../base/wire/method.ts';
@@ -19,8 +18,8 @@ import {
   type SettingsVersion,
   servedFromHome,
 } from '../../cluster/register/configuration/organisation.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
-import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { isWanted, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { pendingConversions } from '../../cluster/register/upgrade.ts';
 import { settingsMethods } from '../../copy-api/mailflow/settings-methods.ts';
 import { policyDigest } from '../../mail/policy/policy-part.ts';
 import { mergeSettings } from './merge-settings.ts';
@@ -68,7 +67,7 @@ export class OrganisationSync {
   /** Called for each read of the register. Never rejects. */
   async seen(document: RegisterDocument): Promise<void> {
     const { host, clock, logger } = this.#options;
-    if (this.#isChecking || formatLevelOf(document) < neededLevel.organisation) return;
+    if (this.#isChecking) return;
     const own = servedFromHome(document).filter((name) => isOn(document.storageGroups[name]?.active, host));
     const state = JSON.stringify([
       document.organisation?.stamp,
@@ -92,9 +91,17 @@ export class OrganisationSync {
     const versions = await this.#versions(own);
     const { stamp } = organisationOf(document);
     if ([...versions.values()].every((each) => each.stamp === stamp)) return versions.size === own.length;
+    if (await this.#awaitsMerge(document)) return false;
     const { notes, behind } = await this.settle(document);
     for (const note of notes) this.#options.logger.warn({ note }, "the organisation's settings");
     return !own.some((name) => behind.includes(name));
+  }
+
+  /** After a lift the storage groups start one by one, and a late one would lose its own settings in the merge. */
+  async #awaitsMerge(document: RegisterDocument): Promise<boolean> {
+    if (!pendingConversions(document).includes('organisation') || organisationOf(document).version > 0) return false;
+    const wanted = Object.keys(document.storageGroups).filter((name) => isWanted(document, name));
+    return (await this.#versions(wanted)).size < wanted.length;
   }
 
   /**

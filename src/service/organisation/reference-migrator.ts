@@ -1,17 +1,15 @@
 /**
- * Completes the migration of references (admin/recipients/reference-migration.ts) for storage groups that were offline
- * at Set-ClusterVersion, or were restored from an earlier format level. Such a storage group begins a new epoch when it
- * is served again, so each node checks its own at every new epoch.
+ * Completes the migration of references (admin/recipients/reference-migration.ts) for a storage group that is
+ * restored from an old backup after the upgrade's conversions. It then begins a new epoch, so each node checks its own
+ * storage groups at every new epoch.
  */
 import type { AdminContext } from '../../admin/context.ts';
 import { storageGroupsOf } from '../../admin/objects.ts';
 import { migrateReferences } from '../../admin/recipients/reference-migration.ts';
 import type { Clock } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { isOn } from '../../cluster/copy-name.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { isWanted, type RegisterDocument } from '../../cluster/register/register-document.ts';
 
 /** The delay after a new epoch, so that clients are served first. Also the pause between attempts. */
@@ -37,7 +35,7 @@ export class ReferenceMigrator {
   /** Called for each read of the register. Never rejects. */
   async seen(document: RegisterDocument): Promise<void> {
     const { host, clock, logger, context } = this.#options;
-    if (this.#isRunning || formatLevelOf(document) < neededLevel.recipientGuids) return;
+    if (this.#isRunning) return;
     const own = storageGroupsOf(document).filter(
       ({ name, record }) => isOn(record.active, host) && isWanted(document, name),
     );

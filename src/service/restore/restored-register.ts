@@ -11,6 +11,7 @@ import {
   type RegisterDocument,
   type StorageGroupRecord,
 } from '../../cluster/register/register-document.ts';
+import { upgraded } from '../../cluster/register/upgrade.ts';
 import { mapValues } from '../description/cluster-description.ts';
 import type { RestoredLog, RestoredLogs } from './restored-epoch.ts';
 
@@ -51,9 +52,10 @@ export interface Beginning {
   readonly archive: ArchiveRecord | undefined;
 }
 
+/** A register of an earlier release is upgraded here, because every host of the new cluster runs this version. */
 export function withBeginning(document: RegisterDocument, { logs, epoch, archive }: Beginning): RegisterDocument {
   return {
-    ...document,
+    ...upgraded(document),
     restored: { family: familyOf(document), epoch, ...(archive && { archive }) },
     storageGroups: mapValues(document.storageGroups, (group, name) => begun(group, member(logs, name), epoch)),
   };

@@ -1,10 +1,4 @@
-/**
- * Seals a restored register's secrets with the restored cluster's keys. It gets a new `secrets.key`, because the
- * described one may have been stolen since. The archive's record may come from a later description, with other keys.
- */
-import { neededLevel } from '../../base/format-levels.ts';
 import { mapAlertSecrets, mapSecrets } from '../../cluster/credentials/sealed-fields.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { resealer } from '../../platform/config/sealed-setting.ts';
 import { newKey } from '../../platform/config/secrets-key.ts';
 import type { Founding } from '../formation/form-cluster.ts';
@@ -12,8 +6,8 @@ import type { Founding } from '../formation/form-cluster.ts';
 /** `keys` open the secrets of `founding.document`. */
 export function withOwnSecrets<F extends Founding>(founding: F, keys: readonly string[]): F {
   const heartbeatKey = founding.heartbeatKey?.toString('hex') ?? newKey();
-  const secretsKey = formatLevelOf(founding.document) >= neededLevel.secretsKey ? newKey() : undefined;
-  const resealed = mapSecrets(founding.document, resealer(secretsKey ?? heartbeatKey, keys));
+  const secretsKey = newKey();
+  const resealed = mapSecrets(founding.document, resealer(secretsKey, keys));
   const document = mapAlertSecrets(resealed, resealer(heartbeatKey, keys));
   return { ...founding, document, heartbeatKey: Buffer.from(heartbeatKey, 'hex'), secretsKey };
 }

@@ -72,7 +72,6 @@ export class HostConditions {
   async all(only?: readonly string[]): Promise<readonly HostCondition[]> {
     const { config, links } = this.#options;
     const asked = config.hosts.filter(({ name }) => only?.includes(name) ?? true);
-    // A host of an earlier version does not know the method.
     const conditions = asked.map(({ name }) =>
       name === config.host ? this.own() : links.ask(name, hostMethods.condition, undefined).catch(ignoreProblem),
     );

@@ -3,7 +3,7 @@
  * any order and back again, and at some point an administrator raises the format level. The plan has its own random
  * seed, so it does not change the runs without an upgrade.
  */
-import { raiseFormatLevel } from '../../cluster/register/format-level.ts';
+import { raiseFormatLevel } from '../../cluster/register/upgrade.ts';
 import { earlierSoftware, presentSoftware } from '../software-versions.ts';
 import type { Fault } from './fault.ts';
 
@@ -16,8 +16,7 @@ export const versionFaults = {
     return () => host.start();
   },
   'format level raised': ({ administrator }) => {
-    const level = presentSoftware.highest;
-    administrator.change(`asks for format level ${level}`, (document) => raiseFormatLevel(document, level));
+    administrator.change(`asks for format level ${presentSoftware.highest}`, raiseFormatLevel);
     return () => undefined;
   },
 } as const satisfies Record<string, Fault>;

@@ -4,11 +4,9 @@
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { ArchiveAccess } from '../../platform/archive/open-archive.ts';
 import { openStore } from '../../platform/archive/open-store.ts';
 import { sealWithKey } from '../../platform/config/sealed-setting.ts';
@@ -63,7 +61,7 @@ export async function archiveSource(opened: OpenedArchive, wish: SourceOptions):
   const newest = latest.get(history) ?? description;
   const [record, ownKey] = [newest.register.archive, newKey()];
   const sinceMs = Math.max(record?.sinceMs ?? 0, ...family.map(({ startedMs }) => startedMs));
-  const archive = record && { ...whereItIsNow(record, access, description, ownKey), history, sinceMs };
+  const archive = record && { ...whereItIsNow(record, access, ownKey), history, sinceMs };
   const isTemporary = access.address.sessionToken && archive?.accessKeyId === access.address.accessKeyId;
   return {
     origin: `the history ${history} of ${access.address.to}`,
@@ -106,12 +104,7 @@ async function descriptionInForce(line: Line): Promise<Pick<RestoreSource, 'desc
  * unless the place has changed, or they were temporary and have probably expired. New credentials are sealed with
  * `key`.
  */
-function whereItIsNow(
-  record: ArchiveRecord,
-  { address }: ArchiveAccess,
-  described: ClusterDescription,
-  key: string,
-): ArchiveRecord {
+function whereItIsNow(record: ArchiveRecord, { address }: ArchiveAccess, key: string): ArchiveRecord {
   const { endpoint = '', accessKeyId, secretAccessKey: secret, sessionToken } = address;
   const to = openStore(address).location;
   const isSamePlace = to === record.to && endpoint === (record.endpoint ?? '');
@@ -119,8 +112,7 @@ function whereItIsNow(
   const { region = isSamePlace ? record.region : undefined } = address;
   const place = { to, ...(endpoint && { endpoint }), ...(region && { region }), ...(accessKeyId && { accessKeyId }) };
   const { sealedKey, history, keepMs, drillIntervalMs, sinceMs } = record;
-  const hasSettings = formatLevelOf(described.register) >= neededLevel.archiveSettings;
-  const token = hasSettings && sessionToken?.trim();
+  const token = sessionToken?.trim();
   const sealed = {
     ...(secret !== undefined && { sealedSecret: sealWithKey(key, secret) }),
     ...(token && { sealedToken: sealWithKey(key, token) }),

@@ -23,13 +23,13 @@ after(() => rmSync(root, { recursive: true }));
 
 const ports = { smtp: 25, lmtp: 24, submission: 587, imap: 143, imaps: 993, api: 80 };
 
-test('HTTP interface: places: plain beyond loopback only where a configuration leaves it on, or is older than the choice', () => {
+test('HTTP interface: places: plain beyond loopback only where a configuration turns it on', () => {
   const places = (address: string, more: Partial<ClientPorts>, choice: { allowPlaintextApi?: boolean }) =>
     apiEndpoints({ address, ...ports, ...more }, choice).map(
       ({ address: at, port, isTls }) => `${at}:${port} ${isTls}`,
     );
   const both = { apiTls: 443 };
-  assert.deepEqual(places('192.0.2.10', {}, {}), ['192.0.2.10:80 false']);
+  assert.deepEqual(places('192.0.2.10', {}, {}), ['127.0.0.1:80 false']);
   assert.deepEqual(places('192.0.2.10', both, { allowPlaintextApi: true }), [
     '192.0.2.10:80 false',
     '192.0.2.10:443 true',

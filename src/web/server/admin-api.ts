@@ -25,10 +25,9 @@ export interface ApiEndpoint {
   readonly isTls: boolean;
 }
 
-/** `allowPlaintextApi` defaults to true, because configurations from before the TLS port lack it. */
 export function apiEndpoints(
   { address, api, apiTls }: ClientPorts,
-  { allowPlaintextApi = true }: Pick<HostConfig, 'allowPlaintextApi'>,
+  { allowPlaintextApi = false }: Pick<HostConfig, 'allowPlaintextApi'>,
 ): readonly ApiEndpoint[] {
   const plain = { address: allowPlaintextApi || isLoopback(address) ? address : LOOPBACK, port: api, isTls: false };
   return apiTls === undefined ? [plain] : [plain, { address, port: apiTls, isTls: true }];

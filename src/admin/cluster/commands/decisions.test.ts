@@ -1,7 +1,6 @@
 /** Commands that write an administrator's decision into the register. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HIGHEST_LEVEL, PREVIOUS_LEVEL } from '../../../base/format-levels.ts';
 import type { Row } from '../../command.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../testing/fake-cluster.ts';
@@ -213,52 +212,6 @@ test('quorum: no witness, two, a host that is none, or one that would not vote: 
   await assert.rejects(set({ WitnessHost: 'mbx01-node1' }), { code: 'HostIsNoWitness' });
   cluster.acceptorPlaces = ['a', 'b', 'c'].map((name) => ({ kind: 'host', name }));
   await assert.rejects(set({ WitnessHost: 'hub1' }), { code: 'WitnessNotNeeded' });
-});
-
-test('version: one host is updated, then the other: the level is raised when both read it, and once', async () => {
-  const cluster = new FakeCluster();
-  cluster.formatLevel = PREVIOUS_LEVEL;
-  const ran = (highest: number, software: string) => ({
-    incarnation: 1,
-    lease: 1,
-    formats: { lowest: 1, highest, software },
-  });
-  cluster.nodes = { [ACTIVE]: ran(HIGHEST_LEVEL, '1.1.0'), [PASSIVE]: ran(PREVIOUS_LEVEL, '1.0.0') };
-  const [active, passive] = await run(cluster, 'Get-ClusterVersion');
-  assert.deepEqual([active?.['SoftwareVersion'], active?.['HighestLevel']], ['1.1.0', HIGHEST_LEVEL]);
-  assert.deepEqual(
-    [passive?.['SoftwareVersion'], passive?.['HighestLevel'], passive?.['CanRaiseTo']],
-    ['1.0.0', PREVIOUS_LEVEL, null],
-  );
-  await assert.rejects(run(cluster, 'Set-ClusterVersion', { FormatLevel: HIGHEST_LEVEL }), {
-    code: 'FormatLevelNotRead',
-    message: /: mbx01-node2 cannot read it/,
-  });
-  await assert.rejects(run(cluster, 'Set-ClusterVersion'), { code: 'FormatLevelNotRaised' });
-  cluster.nodes = { [ACTIVE]: ran(HIGHEST_LEVEL, '1.1.0'), [PASSIVE]: ran(HIGHEST_LEVEL + 1, '1.2.0') };
-  assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['CanRaiseTo'], HIGHEST_LEVEL);
-  await run(cluster, 'Set-ClusterVersion');
-  assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['FormatLevel'], HIGHEST_LEVEL);
-  const lowering = run(cluster, 'Set-ClusterVersion', { FormatLevel: PREVIOUS_LEVEL });
-  await assert.rejects(lowering, { code: 'FormatLevelNotRaised' });
-});
-
-test('version: the nodes are updated, and a hub is not, or is away: the level stays, and the hub is named', async () => {
-  const cluster = new FakeCluster();
-  cluster.formatLevel = PREVIOUS_LEVEL;
-  const ran = { incarnation: 1, lease: 1, formats: { lowest: 1, highest: HIGHEST_LEVEL, software: '1.7.0' } };
-  cluster.nodes = { [ACTIVE]: ran, [PASSIVE]: ran };
-  for (const [hosts, message] of [
-    [cluster.oldHosts, /: hub1 runs a version that does not read it/],
-    [cluster.silentHosts, /: hub1 does not answer.*Remove-ClusterNode/],
-  ] as const) {
-    hosts.add('hub1');
-    assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['CanRaiseTo'], null);
-    await assert.rejects(run(cluster, 'Set-ClusterVersion'), { code: 'FormatLevelNotRead', message });
-    hosts.clear();
-  }
-  await run(cluster, 'Set-ClusterVersion');
-  assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['FormatLevel'], HIGHEST_LEVEL);
 });
 
 test('vote: a lost one is given back; one that counts, or that nobody knows, is not', async () => {

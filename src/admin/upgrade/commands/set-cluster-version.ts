@@ -1,44 +1,39 @@
-/**
- * Set-ClusterVersion: completes an upgrade. From then on, records are written that the previous version cannot read.
- */
+/** Set-ClusterVersion: finishes an upgrade at once, or holds it. */
 
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
+import { HIGHEST_LEVEL } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import {
-  formatLevelOf,
-  highestCommonLevel,
-  hostsNotReading,
-  raiseFormatLevel,
-} from '../../../cluster/register/format-level.ts';
+import { MAX_NODES } from '../../../cluster/limits.ts';
+import { formatLevelOf, needsLift } from '../../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
+import { holdUpgrade, pendingConversions } from '../../../cluster/register/upgrade.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { moveDomainsToRegister } from '../../domains/accepted-domains.ts';
-import { storageGroupsOf } from '../../objects.ts';
-import { spreadOrganisation } from '../../organisation.ts';
-import { force } from '../../parameters/schemas.ts';
-import { bindPostmaster } from '../../recipients/postmaster.ts';
-import { migrateReferences } from '../../recipients/reference-migration.ts';
-import { untilServed } from '../../until-applied.ts';
-import { frontEndsBehind } from '../hosts-behind.ts';
-import { introduceSecretsKeyMethod } from '../secrets-key-method.ts';
+import { force, name } from '../../parameters/schemas.ts';
+import { untilServed, untilSettingsApplied } from '../../until-applied.ts';
+import { describePending, runConversions } from '../conversions.ts';
+import { describeBehind, hostsBehind, nodesNotJoined } from '../hosts-behind.ts';
+import { raiseLevel } from '../raise-level.ts';
 
-const WITNESS_LOG_OFF =
-  'The witness log is off, so new mail is on one machine while one of two nodes is off. Turn it on with Set-Cluster -WitnessLog:true';
+const CANNOT = 'Cannot raise the format level';
 
 export const setClusterVersion = declareCommand({
   name: 'Set-ClusterVersion',
-  synopsis: 'Raises the format level of the cluster after an upgrade.',
+  synopsis: 'Finishes an upgrade at once, or holds it.',
   description:
-    'Completes an upgrade: the cluster starts writing the formats of the installed version. This is irreversible: a host whose version does not support the new level can no longer join. Refused while a host with copies reports that it does not support the level, or a hub or access host runs an earlier version or is unreachable. Each storage group starts a new epoch in place, which clients see as a short pause.',
+    'Raises the format level, which otherwise happens a day after the last host runs the new version. This is irreversible: a host of an earlier version can no longer join. Protections that were never set get the defaults of a new cluster. Refused while a host runs an earlier version or does not answer. Each storage group starts a new epoch in place, which clients see as a short pause. The command can be repeated, and succeeds if nothing is left to do.',
   parameters: () =>
     z.strictObject({
-      FormatLevel: z
-        .number()
-        .int()
+      FormatLevel: z.number().int().min(1).describe('The level. Default: that of the installed version.').optional(),
+      Hold: z
+        .boolean()
+        .describe('Keeps the level, so that hosts can still be downgraded. With false, the upgrade finishes by itself.')
+        .optional(),
+      Without: z
+        .array(name('A host.'))
         .min(1)
-        .describe('The level. Default: the highest that every host supports.')
+        .max(MAX_NODES)
+        .describe('Dead hosts to go on without. Each needs the new version before it can return.')
         .optional(),
       Force: force,
     }),
@@ -46,64 +41,77 @@ export const setClusterVersion = declareCommand({
   permission: 'Server Administrator',
   change: {
     asks: true,
-    describe: ({ FormatLevel: level }) =>
-      `Raise the format level of the cluster${level === undefined ? '' : ` to ${level}`}, irreversibly`,
+    describe: ({ FormatLevel: level, Hold: isHeld }) => {
+      if (isHeld !== undefined) return isHeld ? 'Hold the upgrade' : 'Let the upgrade finish by itself';
+      return `Raise the format level of the cluster${level === undefined ? '' : ` to ${level}`}, irreversibly`;
+    },
   },
-  examples: [{ line: 'Set-ClusterVersion', what: 'Raises the level as far as the installed versions allow.' }],
-  handler: async (context, { FormatLevel: wanted }) => {
-    const document = await context.register();
-    const level = wanted ?? highestCommonLevel(document);
-    refuseUnlessRise(document, level);
-    const behind = await frontEndsBehind(context, document, level);
-    if (behind.length > 0)
-      throw new Problem('FormatLevelNotRead', `Cannot raise the format level to ${level}: ${behind.join(' ')}`);
-    const isRaised = await context.changeRegister((current) => raiseFormatLevel(current, level));
-    if (!isRaised) refuseUnlessRise(await context.register(), level);
-    context.reportProgress(`The cluster writes at format level ${level} from now on`);
-    await moveDomainsToRegister(context);
-    await untilServed(context, Object.keys(document.storageGroups), document);
-    if (level >= neededLevel.organisation) await spreadOrganisation(context);
-    await bindPostmaster(context);
-    if (level >= neededLevel.recipientGuids) await bindReferences(context, document);
-    if (level >= neededLevel.secretsKey) await introduceSecretsKey(context, document);
-    if (level >= neededLevel.witnessLog && document.keepsWitnessLogs !== true) context.reportProgress(WITNESS_LOG_OFF);
+  examples: [
+    { line: 'Set-ClusterVersion', what: 'Finishes the upgrade now.' },
+    { line: 'Set-ClusterVersion -Hold', what: 'Keeps the way back open for longer than a day.' },
+    { line: 'Set-ClusterVersion -Without mbx01-node2', what: 'Finishes it although that node is dead.' },
+  ],
+  handler: async (context, { FormatLevel: wanted, Hold: isHeld, Without: without }) => {
+    if (isHeld === undefined) return await finish(context, wanted ?? HIGHEST_LEVEL, without ?? []);
+    if (wanted !== undefined || without !== undefined)
+      throw new Problem('ParameterInvalid', 'Cannot run Set-ClusterVersion: give -Hold alone, or leave it out.');
+    await hold(context, isHeld);
   },
 });
 
-async function introduceSecretsKey(context: AdminContext, { archive }: RegisterDocument): Promise<void> {
-  const absent = await context.askHost(context.hostName, introduceSecretsKeyMethod, undefined);
+async function hold(context: AdminContext, isHeld: boolean): Promise<void> {
+  await context.changeRegister((document) => {
+    if (isHeld) mustBeRolling(document);
+    return holdUpgrade(document, isHeld);
+  });
   context.reportProgress(
-    absent.length === 0
-      ? "The register's secrets are sealed with secrets.key, which a witness does not have"
-      : `Warning: the register's secrets are sealed with secrets.key once these hosts run again: ${absent.join(', ')}. The check SharedKeys fails until then.`,
-  );
-  if (archive?.accessKeyId === undefined) return;
-  context.reportProgress(
-    "Warning: old images of a witness's disk still reveal the archive's S3 credentials. Once secrets.key is in use, set new ones with Set-Archive, and revoke the old ones.",
+    isHeld
+      ? 'The upgrade is held. The check ClusterVersion fails until Set-ClusterVersion finishes it'
+      : 'The upgrade is not held',
   );
 }
 
-async function bindReferences(context: AdminContext, document: RegisterDocument): Promise<void> {
-  const { isComplete, warnings } = await migrateReferences(context, storageGroupsOf(document));
-  for (const warning of warnings) context.reportProgress(warning);
-  if (isComplete) return;
-  context.reportProgress(
-    'Warning: some members and forwarding targets are still stored by address, because a storage group does not answer. They are converted when it does. Do not reuse an address until then.',
-  );
+function mustBeRolling(document: RegisterDocument): void {
+  const level = formatLevelOf(document);
+  if (level < HIGHEST_LEVEL && !needsLift(document)) return;
+  const state = needsLift(document)
+    ? `this version serves nothing at format level ${level}. To go back, install the earlier version again`
+    : `the cluster writes at format level ${level} already. To go back, restore a backup with the earlier version`;
+  throw new Problem('FormatLevelNotRaised', `Cannot hold the upgrade: ${state}.`);
 }
 
-function refuseUnlessRise(document: RegisterDocument, level: number): void {
-  const present = formatLevelOf(document);
-  if (level <= present) {
-    throw new Problem(
-      'FormatLevelNotRaised',
-      `Cannot raise the format level: it is ${present} already, and cannot be lowered. Get-ClusterVersion shows what each host reads.`,
-    );
-  }
-  const hosts = hostsNotReading(document, level);
-  if (hosts.length === 0) return;
-  throw new Problem(
-    'FormatLevelNotRead',
-    `Cannot raise the format level to ${level}: ${hosts.join(', ')} cannot read it. Upgrade Holdfast there, and start it once.`,
-  );
+async function finish(context: AdminContext, wanted: number, without: readonly string[]): Promise<void> {
+  const before = await context.register();
+  const level = formatLevelOf(before);
+  if (wanted < level)
+    throw new Problem('FormatLevelNotRaised', `${CANNOT}: it is ${level} already, and cannot be lowered.`);
+  if (wanted > level) await raise(context, before, wanted, without);
+  else context.reportProgress(`The cluster writes at format level ${level} already`);
+  const document = await context.register();
+  if (pendingConversions(document).length === 0) return;
+  await untilServed(context, Object.keys(document.storageGroups), wanted > level ? before : undefined);
+  const left = await runConversions(context);
+  if (left.length > 0) context.reportProgress(`Warning: ${describePending(left)}. That happens by itself.`);
+}
+
+async function raise(
+  context: AdminContext,
+  document: RegisterDocument,
+  wanted: number,
+  without: readonly string[],
+): Promise<void> {
+  const refusal = (state: string) => new Problem('FormatLevelNotRead', `${CANNOT} to ${wanted}: ${state}`);
+  if (wanted !== HIGHEST_LEVEL) throw refusal(`this version raises it to ${HIGHEST_LEVEL}. Leave -FormatLevel out.`);
+  const reports = await context.hostReports();
+  const behind = hostsBehind(document, reports);
+  const unknown = without.find((host) => ![...reports, ...behind].some((each) => each.host === host));
+  if (unknown !== undefined) throw refusal(`the cluster has no host ${unknown}. Correct -Without.`);
+  const blocking = behind.filter(({ host, isRunning }) => isRunning || !without.includes(host));
+  if (blocking.length > 0) throw refusal(describeBehind(blocking));
+  const dead = behind.map(({ host }) => host);
+  if (await raiseLevel(context, { without: dead })) return await untilSettingsApplied(context);
+  const current = await context.register();
+  if (formatLevelOf(current) >= HIGHEST_LEVEL) return;
+  const nodes = nodesNotJoined(current).filter((host) => !dead.includes(host));
+  throw refusal(`${nodes.join(', ')} has not joined the cluster with the new version yet. Run the command again.`);
 }

@@ -20,13 +20,13 @@ export function recordWitnessLog(document: RegisterDocument, claim: OwnerClaim, 
 
 /** Set-Cluster -WitnessLog. Switching it off releases every log, so the caller must know that their owners serve. */
 export function setKeepsWitnessLogs(document: RegisterDocument, isOn: boolean): Changed {
-  if ((document.keepsWitnessLogs ?? false) === isOn) return undefined;
+  if (document.keepsWitnessLogs === isOn) return undefined;
   if (isOn) return { ...next(document), keepsWitnessLogs: true };
-  const { keepsWitnessLogs: _on, storageGroups, ...others } = next(document);
+  const { storageGroups, ...others } = next(document);
   const released = Object.entries(storageGroups).map(
     ([name, { witnessLog: _log, ...group }]) => [name, group] as const,
   );
-  return { ...others, storageGroups: Object.fromEntries(released) };
+  return { ...others, keepsWitnessLogs: false, storageGroups: Object.fromEntries(released) };
 }
 
 /** The ids of the logs that a keeper must not delete. */

@@ -2,7 +2,7 @@
  * Connects the processes of one host by Unix sockets. Their folder is as private as the host's key, so access to it
  * proves as much as TLS does. This saves the encryption, which was a third of an active copy's work for reads.
  *
- * TLS remains the fallback, for a process of an earlier version or a folder whose path is too long for a socket.
+ * TLS remains the fallback, for a folder whose path is too long for a socket.
  */
 import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * The `Network` port on mutual TLS. Both ends present a certificate of the cluster's CA, whose name identifies them,
  * and the client refuses a server other than the host that it called. Requests are authorised in base/wire/callers.ts;
- * this layer only disconnects hosts that have left the cluster. TLS protects the frames, so they have no CRC.
+ * this layer only refuses hosts that have left or are outdated. TLS protects the frames, so they have no CRC.
  *
  * A joining machine has no certificate yet. If the endpoint accepts guests, the machine selects the guest protocol
  * (ALPN) and gets a channel that reaches nothing else.
@@ -19,6 +19,7 @@ import { createSecureContext, createServer, type SecureContext, type TLSSocket, 
 import { assert } from '../../../base/assert.ts';
 import { type ScaledClock, scaledMs } from '../../../base/async/timeout-scale.ts';
 import { asBuffer } from '../../../base/bytes.ts';
+import { HIGHEST_LEVEL } from '../../../base/format-levels.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { errorCode, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { Channel, ConnectOptions, EndpointName, Network } from '../../../base/wire/network.ts';
@@ -30,6 +31,7 @@ import { namesEndpoint, type Place } from './endpoints.ts';
 import { firstToConnect } from './first-to-connect.ts';
 import { FrameDecoder } from './frame-decoder.ts';
 import { limitHandshakes } from './handshake-limit.ts';
+import { commonLevel, levelOptions } from './level-protocols.ts';
 import { RefusalLog } from './refusal-log.ts';
 import type { Arrival } from './socket-pipe.ts';
 import { type Holder, keyOf, TlsChannel } from './tls-channel.ts';
@@ -37,6 +39,8 @@ import { type Holder, keyOf, TlsChannel } from './tls-channel.ts';
 const HANDSHAKE_LIMIT_MS = 5_000;
 /** The next route is tried in parallel if a route has not connected within this time. */
 const NEXT_ROUTE_DELAY_MS = 250;
+/** How often a channel to a host of the previous version is compared with the cluster's format level. */
+const LEVEL_CHECK_MS = 500;
 const MAX_CHANNELS_PER_ENDPOINT = 4_096;
 /** The ALPN protocol of machines that have no certificate yet. */
 export const GUEST_PROTOCOL = 'holdfast-join';
@@ -72,6 +76,8 @@ export interface TlsNetworkOptions {
    * by `placesChanged`. Absent: every host is a member.
    */
   readonly belongs?: (host: string, key?: string) => boolean;
+  /** The cluster's format level. Hosts that do not run at it are refused (level-protocols.ts). Absent: none is. */
+  readonly formatLevel?: () => number;
   readonly logger: Logger;
   /** Scales the timeouts. Absent: the machine's clock. */
   readonly clock?: ScaledClock;
@@ -211,14 +217,14 @@ export class TlsNetwork implements Network {
    * Returns the authenticated peer, or the reason to refuse it: with guests, the handshake itself refuses nothing. Node
    * reports a session resumed without a certificate as authorised, so resumed sessions are refused. Ours never resume.
    */
-  #provenHolder(socket: TLSSocket): Holder | string {
+  #provenHolder(socket: TLSSocket, level: number): Holder | string {
     if (!socket.authorized || socket.isSessionReused())
       return `its certificate is not of this cluster (${String(socket.authorizationError)})`;
     const holder = holderOf(socket.getPeerCertificate());
     if (holder === undefined) return 'its certificate names no host and no administrator';
     if (holder.administrator !== undefined && !this.#acceptsAdministrator(socket.getPeerX509Certificate()))
       return "its administrator's certificate was replaced";
-    return this.#impostureOf(holder, keyOf(socket)) ?? holder;
+    return this.#impostureOf(holder, keyOf(socket)) ?? this.#outdated(holder.host ?? 'the caller', level) ?? holder;
   }
 
   #networksTo(endpoint: EndpointName): readonly string[] {
@@ -233,6 +239,7 @@ export class TlsNetwork implements Network {
         port: place.port,
         secureContext: this.#callerContext(),
         servername: place.serverName ?? '',
+        ...levelOptions(endpoint),
         checkServerIdentity: (_name, shown) =>
           holderOf(shown)?.host === expectedHost
             ? undefined
@@ -251,21 +258,38 @@ export class TlsNetwork implements Network {
       socket.once('error', onError);
       socket.once('secureConnect', () => {
         const imposture = isAnyKey ? undefined : this.#impostureOf({ host: expectedHost }, keyOf(socket));
-        if (imposture !== undefined) return fail(imposture);
+        const level = commonLevel(endpoint, socket);
+        const refusal = imposture ?? this.#outdated(expectedHost, level);
+        if (refusal !== undefined) return fail(refusal);
         clearTimeout(timer);
         signal.removeEventListener('abort', onAbort);
         socket.off('error', onError);
-        resolve(this.#channel(socket, { host: expectedHost }, place.network));
+        resolve(this.#channel(socket, { host: expectedHost }, place.network, level));
       });
     });
   }
 
-  #channel(socket: TLSSocket, holder: Holder, network: string): TlsChannel {
+  #channel(socket: TLSSocket, holder: Holder, network: string, level: number): TlsChannel {
     const channel = new TlsChannel(socket, holder, network, { clock: this.#clock });
     this.#channels.add(channel);
     if (channel.isAdministrator) this.#administrators.set(channel, socket.getPeerX509Certificate());
     socket.once('close', () => this.#channels.delete(channel));
+    if (level < HIGHEST_LEVEL) this.#closeWhenOutdated(channel, level);
     return channel;
+  }
+
+  /** The cluster's level may rise while the channel is open. */
+  #closeWhenOutdated(channel: TlsChannel, level: number): void {
+    if (!this.#channels.has(channel)) return;
+    const reason = this.#outdated(channel.remoteHost, level);
+    if (reason === undefined) backgroundClock.after(LEVEL_CHECK_MS, () => this.#closeWhenOutdated(channel, level));
+    else channel.close(reason);
+  }
+
+  /** Why a host that runs at no level above `level` is refused. */
+  #outdated(host: string, level: number): string | undefined {
+    const needed = this.#options.formatLevel?.() ?? level;
+    return level < needed ? `${host} runs a version that does not read format level ${needed}` : undefined;
   }
 
   listen(endpoint: EndpointName, accept: Accept, others: OtherCallers = {}): () => void {
@@ -340,7 +364,7 @@ export class TlsNetwork implements Network {
       ...contextOptions(identity),
       requestCert: true,
       rejectUnauthorized: acceptGuest === undefined,
-      ...(acceptGuest === undefined ? {} : { ALPNProtocols: [GUEST_PROTOCOL] }),
+      ...(acceptGuest === undefined ? levelOptions(endpoint) : { ALPNProtocols: [GUEST_PROTOCOL] }),
     });
     limitHandshakes(server, this.#handshakeLimitMs);
     server.prependListener('connection', () => {
@@ -353,12 +377,13 @@ export class TlsNetwork implements Network {
         return acceptGuest(
           new TlsChannel(socket, undefined, place.network, { decoder: new FrameDecoder(MAX_GUEST_FRAME_BYTES) }),
         );
-      const holder = this.#provenHolder(socket);
+      const level = commonLevel(endpoint, socket);
+      const holder = this.#provenHolder(socket, level);
       if (typeof holder === 'string') {
         this.#refusals.note(endpoint, socket.remoteAddress ?? '', holder);
         return void socket.destroy();
       }
-      accept(this.#channel(socket, holder, place.network));
+      accept(this.#channel(socket, holder, place.network, level));
     });
     server.on('tlsClientError', (error, socket) => {
       this.#refusals.note(endpoint, socket.remoteAddress ?? '', messageOf(error));
