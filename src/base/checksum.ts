@@ -1,13 +1,8 @@
 /** Checksums: CRC-32 detects hardware errors in frames on disk, and SHA-256 covers whole objects. */
 import { createHash, hash as hashOnce } from 'node:crypto';
-import { crc32 as zlibCrc32 } from 'node:zlib';
-import { vectorLimits, vectors } from './vectors.ts';
+import { crc32 } from 'node:zlib';
 
-/** CRC-32 (IEEE 802.3) of `bytes`, or of a text's UTF-8, continued from `seed`; an unsigned 32-bit number. */
-export function crc32(bytes: Uint8Array | string, seed = 0): number {
-  if (typeof bytes === 'string' || bytes.length < vectorLimits.leastChecksumBytes) return zlibCrc32(bytes, seed);
-  return vectors()?.crc32(bytes, seed) ?? zlibCrc32(bytes, seed);
-}
+export { crc32 };
 
 export function sha256(...parts: Uint8Array[]): Buffer {
   const [only] = parts;

@@ -18,6 +18,7 @@ test('control bytes: any range of any bytes: has as many line feeds as a look at
     assert.equal(counted, range.filter((byte) => byte === 10).length);
   });
   fc.assert(property, { seed: 1, numRuns: 500 });
+  assert.equal(new ControlBytes(Buffer.alloc(200_000, 10)).countLineFeeds(1, 199_999), 199_998);
 });
 
 test('control bytes: lines of any length, with up to two bytes changed: strays are found as a regular expression finds them', () => {

@@ -1,8 +1,8 @@
 /**
- * Finds line ends four bytes at a time, or sixteen when it scans many lines. Lines are short, and a `Buffer.indexOf`
- * call costs more than scanning one: three calls per line were a third of a hub's work for large mail.
+ * Finds line ends four bytes at a time. Lines are short, and a `Buffer.indexOf` call costs more than scanning one:
+ * three calls per line were a third of a hub's work for large mail.
  */
-import { type Vectors, vectorLimits, vectors } from '../../base/vectors.ts';
+import { KIB } from '../../base/units.ts';
 
 const [NUL, LF, CR] = [0, 0x0a, 0x0d];
 /** NUL, LF and CR are below this value. */
@@ -11,6 +11,8 @@ const EACH_FIRST_PLAIN = 0x0e_0e_0e_0e;
 const EACH_HIGH_BIT = 0x80_80_80_80 | 0;
 /** In a longer line `indexOf` is quicker. */
 const SHORT_LINE_BYTES = 160;
+/** A much longer string takes longer to allocate than to search. */
+const TEXT_BYTES = 64 * KIB;
 
 export class ControlBytes {
   readonly #bytes: Buffer;
@@ -36,20 +38,19 @@ export class ControlBytes {
     return end;
   }
 
-  /** The number of LFs from `from` up to `end`. */
+  /** The number of LFs from `from` up to `end`. A string's `indexOf` is twice as fast as a buffer's. */
   countLineFeeds(from: number, end: number): number {
-    const quick = vectorsFor(end - from);
-    if (quick !== undefined) return quick.countLineFeeds(this.#bytes, from, end);
     let count = 0;
-    for (let at = this.next(from, end); at < end; at = this.next(at + 1, end)) if (this.#bytes[at] === LF) count += 1;
+    for (let start = from; start < end; start += TEXT_BYTES) {
+      const text = this.#bytes.toString('latin1', start, Math.min(end, start + TEXT_BYTES));
+      for (let at = text.indexOf('\n'); at !== -1; at = text.indexOf('\n', at + 1)) count += 1;
+    }
     return count;
   }
 
   /** Whether the range has a NUL, or a CR or LF that is not part of a CR LF within it. */
   hasStray(from: number, end: number): boolean {
     const bytes = this.#bytes;
-    const quick = vectorsFor(end - from);
-    if (quick !== undefined) return quick.hasStray(bytes, from, end);
     for (let at = this.next(from, end); at < end; at = this.next(at + 1, end)) {
       const byte = bytes[at];
       if (byte === CR && at + 1 < end && bytes[at + 1] === LF) at += 1;
@@ -65,8 +66,4 @@ export class ControlBytes {
     for (let at = this.next(from, end); at < end; at = this.next(at + 1, end)) if (bytes[at] === LF) return at;
     return bytes.indexOf(LF, end);
   }
-}
-
-function vectorsFor(lengthBytes: number): Vectors | undefined {
-  return lengthBytes < vectorLimits.leastLookBytes ? undefined : vectors();
 }
