@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { test } from 'node:test';
 import { isTestFile, projectRoot, readSources, readTexts } from '../../scripts/source-tree.ts';
@@ -61,14 +61,18 @@ test('dependencies: each one: has an exact version, its own licence and a reason
   }
 });
 
-// The upgrade tests build each release with the packages of this tree.
-for (const commit of readdirSync(`${projectRoot}/tests/released`))
-  test(`dependencies: those of the release ${commit}: are still installed`, skipWithout(commit), () => {
-    const text = execFileSync('git', ['show', `${commit}:package.json`], { cwd: projectRoot, encoding: 'utf8' });
-    const installed = { ...manifest.dependencies, ...manifest.devDependencies };
-    const missing = Object.keys(JSON.parse(text).dependencies).filter((name) => !Object.hasOwn(installed, name));
-    assert.deepEqual(missing, [], 'Keep these in devDependencies');
+/** The upgrade test builds this release with the packages of this tree. */
+const PREVIOUS_RELEASE = 'a8dbd245';
+
+test('dependencies: those of the previous release: are still installed', skipWithout(PREVIOUS_RELEASE), () => {
+  const text = execFileSync('git', ['show', `${PREVIOUS_RELEASE}:package.json`], {
+    cwd: projectRoot,
+    encoding: 'utf8',
   });
+  const installed = { ...manifest.dependencies, ...manifest.devDependencies };
+  const missing = Object.keys(JSON.parse(text).dependencies).filter((name) => !Object.hasOwn(installed, name));
+  assert.deepEqual(missing, [], 'Keep these in devDependencies');
+});
 
 test('dependencies: imports of src: are listed, and used only where the table says', () => {
   const violations: string[] = [];
