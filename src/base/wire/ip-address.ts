@@ -26,7 +26,7 @@ export function parsePeerAddress(text: string): IpAddress | undefined {
   return ip?.bytes.length === 16 && rangeOf(ip) === 'ipv4Mapped' ? { bytes: ip.bytes.slice(12) } : ip;
 }
 
-/** For an address that a network card is to have. IPv6 with an IPv4 ending is refused: it stands for an IPv4 machine. */
+/** For the address of a network card. Refuses IPv6 with an IPv4 ending, which stands for an IPv4 machine. */
 export function parseOwnAddress(text: string): IpAddress | undefined {
   return text.includes(':') && text.includes('.') ? undefined : parseIpAddress(text);
 }
