@@ -268,7 +268,7 @@ test('recipients: the copy does not say whether there is room: the sender waits 
   assert.equal((await directory.resolve('anna@example.com')).outcome, 'known');
 });
 
-test('recipients: a copy of the first release, which does not know the question: accepted', async () => {
+test('recipients: the copy refuses the question about the quota: accepted', async () => {
   const clock = new ManualClock();
   const network = new MemoryNetwork();
   network.host('node1').listen('node1/copy', (channel) => void new Rpc(channel, { clock }));
@@ -436,7 +436,6 @@ test('recipients: the configured postmaster is renamed, removed and offline: the
 
 test("recipients: the configured postmaster's storage group goes offline: her mail is still accepted", async () => {
   const { store } = makeWorld();
-  await store.migrate();
   const { address, guid } = (await makeMailbox(store, 'eva@example.com')).mailbox;
   const { copies, directory } = await world(new MemoryCache(), { postmaster: () => ({ address, guid }) });
   copies.activate('node1', store);
@@ -449,7 +448,6 @@ test("recipients: the configured postmaster's storage group goes offline: her ma
 /** The store's list has GUIDs. Anna has the catch-all. */
 async function worldWithGuids() {
   const { store } = makeWorld();
-  await store.migrate();
   const { mailbox } = await makeMailbox(store, 'anna@example.com');
   await store.recipients.rename(mailbox.id, { added: ['*@example.com'] });
   const parts = await peopleWorld();

@@ -4,7 +4,7 @@ import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { encodeBody } from '../base/wire/method.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { recipientMethods } from '../copy-api/recipients/recipient-methods.ts';
-import { Copies, STORAGE_GROUP } from '../mailbox/testing/copies.ts';
+import { Copies } from '../mailbox/testing/copies.ts';
 import { makeMailbox, makeWorld } from '../store/testing/store-world.ts';
 import { askForSendAs } from './send-as.ts';
 
@@ -25,7 +25,7 @@ test('send as: whom an administrator has allowed, by whatever name; not the othe
     return JSON.parse((await rpc.ask(method, encodeBody(body), 1_000)).toString());
   };
   const may = (user: string, ...names: string[]) =>
-    askForSendAs([finder], { address: user, storageGroup: STORAGE_GROUP }, names);
+    askForSendAs([finder], store.mailboxByAddress(user)?.guid ?? assert.fail(), names);
   assert.equal(await may(BO, ANNA), 'denied');
   const { found } = (await ask(recipientMethods.senders.name, { address: BO })) as { found: { guid: string } };
   await ask(recipientMethods.setSenders.name, { address: ANNA, senders: [found.guid] });

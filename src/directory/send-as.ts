@@ -20,23 +20,19 @@ export interface Delegation {
 type Owner = NonNullable<Awaited<ReturnType<typeof askOne>>>;
 
 /**
- * Whether the user `login` may send from another address. `names`: the mailboxes that could take mail for it
+ * Whether the user may send from another address. `names`: the mailboxes that could take mail for it
  * (recipient-names.ts). The recipient of a mail may reply to it, so tags and a catch-all are valid senders too. Few
  * users need this, so nothing is cached.
  */
 export async function askForSendAs(
   finders: readonly CopyFinder[],
-  login: { readonly address: string; readonly storageGroup: string; readonly guid?: string | undefined },
+  userGuid: string,
   names: readonly string[],
 ): Promise<SendAsResponse> {
-  const own = finders.find(({ storageGroup }) => storageGroup === login.storageGroup);
-  // Below format level 7 a login has no GUID.
-  const user = login.guid === undefined ? own && (await askOne(own, login.address)) : { guid: login.guid };
-  if (user === undefined) return 'undecided';
   for (const name of names) {
     const owners = await queryCandidates(finders, [name], (finder) => askOne(finder, name), Boolean);
     const owner = owners.find((each) => each);
-    if (owner) return user === null ? 'denied' : await rightOf(finders, user.guid, owner);
+    if (owner) return await rightOf(finders, userGuid, owner);
     if (owners.includes(undefined)) return 'undecided';
   }
   return 'denied';

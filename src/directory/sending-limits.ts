@@ -1,28 +1,11 @@
-/**
- * Enforces the limits on external recipients. The account's storage group counts in its log, so all hubs share the
- * count and it survives a failover. The limits come from the register, with the hub's request.
- */
-import type { RequestOf } from '../base/wire/method.ts';
+/** Finds the external recipients that count against a sender's limits, although she has not named them. */
 import type { CopyFinder } from '../copy-api/client/copy-finder.ts';
 import { tryActive } from '../copy-api/client/try-active.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import { mailMethods } from '../copy-api/mailflow/mail-methods.ts';
 import { senderMethods } from '../copy-api/mailflow/sender-methods.ts';
 import { deliveryLimits } from '../mail/transit/delivery.ts';
 import { addressIn } from '../mail/transit/recipient-reference.ts';
-import type { SendingVerdict } from '../store/recipients/accounts/plan-account.ts';
 import { listedMailbox } from './locator.ts';
-
-/**
- * If no copy can count the message, it is allowed and goes into the hub's queue as usual. That lets at most one message
- * per connection through, because the next recipient needs an active copy again (outbound-route.ts).
- */
-export async function askToCountSent(
-  finder: CopyFinder | undefined,
-  request: RequestOf<typeof mailMethods.countSent>,
-): Promise<SendingVerdict> {
-  return (await tryActive(finder, mailMethods.countSent, request))?.verdict ?? 'allowed';
-}
 
 /**
  * The external addresses that local recipients reach by groups and forwardings, across storage groups. It does not wait

@@ -3,6 +3,7 @@
  * with a queue for times when no copy responds. It runs unchanged in the simulator; hub.ts adds SMTP.
  */
 
+import { present } from '../base/assert.ts';
 import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import type { OpenTempFile } from '../base/temp-file.ts';
@@ -255,10 +256,11 @@ export class HubCore {
   /** Whether the user may send from another address than the account's own. */
   async maySendAs(sender: string, login: LoginAccount): Promise<SendAsResponse> {
     const finders = [...this.#pipelines.values()].map(({ finder }) => finder);
+    const userGuid = present(login.guid, 'A login has a GUID');
     await this.#directory.refreshPostmasterFor(sender);
     const isAlias = (await this.#directory.identify(sender)) !== this.#directory.guidFor(sender);
     // An alias in the user directory takes precedence over a catch-all.
-    const response = isAlias ? 'denied' : await askForSendAs(finders, login, this.#directory.namesFor(sender));
+    const response = isAlias ? 'denied' : await askForSendAs(finders, userGuid, this.#directory.namesFor(sender));
     if (response !== 'denied') return response;
     const found = await this.#directory.locate(sender);
     if (found.outcome !== 'known') return found.outcome === 'undecided' ? found.outcome : response;
@@ -266,7 +268,7 @@ export class HubCore {
     const isOwn = (own: string): boolean => canonicalAddress(own) === canonicalAddress(found.address);
     if (found.storageGroup === login.storageGroup && [login.address, ...(login.others ?? [])].some(isOwn))
       return 'allowed';
-    return isAlias ? await askForSendAs(finders, login, [found.address]) : response;
+    return isAlias ? await askForSendAs(finders, userGuid, [found.address]) : response;
   }
 
   async accept(message: IncomingMessage): Promise<Verdict> {

@@ -22,7 +22,6 @@ const [ANNA, ALIAS, NEW, BO] = ['anna@example.com', 'info@example.com', 'berg@ex
 async function storageGroup(network: MemoryNetwork, name: string, seed: number) {
   const copies = new Copies(clock, network, name);
   const { store } = makeWorld({ seed });
-  await store.migrate();
   copies.activate('node1', store);
   const disk = new MemoryDisk();
   const parts = { disk, device: disk.device(), clock, random: new SeededRandom(seed), logger };

@@ -26,7 +26,7 @@ export const messageMethods = {
         isHidden: v.optional(v.boolean()),
         subject: v.nullable(v.string()),
         /** The decoded subject and sender. */
-        shown: v.optional(v.object({ subject: v.string(), from: v.string() })),
+        shown: v.object({ subject: v.string(), from: v.string() }),
         /** For an event or contact, or a whole collection. `folderName` is then a path such as `\Calendar\Projects`. */
         kind: v.optional(v.picklist(['object', 'collection'])),
       }),

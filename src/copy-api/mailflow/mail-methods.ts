@@ -28,7 +28,7 @@ const needsSecondFactor = v.optional(v.boolean());
 /** `appPasswords` and `webSessions`: their hashes. */
 const account = v.object({
   /** Needed because an id can be reused after a loss or a restore. */
-  guid: v.optional(v.string()),
+  guid: v.string(),
   phc: v.nullable(v.string()),
   generation: v.number(),
   appPasswords: v.optional(v.array(v.string())),
@@ -81,21 +81,19 @@ export const mailMethods = {
           isLocked: v.optional(v.boolean()),
           /** Further addresses; absent without any. */
           others: v.optional(list(address, limits.maxAddressesOfMailbox)),
-          access: v.optional(
-            v.strictObject({
-              guid: mailboxGuid,
-              isShared: v.boolean(),
-              appPasswords: v.array(v.strictObject({ name: v.string(), hash: v.string() })),
-              /** Whether the user `userGuid` may open the mailbox. */
-              isOpen: v.boolean(),
-              /** The session ends when the account has another one. */
-              generation: v.optional(count),
-              disabledProtocols,
-              needsSecondFactor,
-              /** The user has no password, here or in a directory, and logs in through the OpenID provider. */
-              isProviderOnly: v.optional(v.boolean()),
-            }),
-          ),
+          access: v.strictObject({
+            guid: mailboxGuid,
+            isShared: v.boolean(),
+            appPasswords: v.array(v.strictObject({ name: v.string(), hash: v.string() })),
+            /** Whether the user `userGuid` may open the mailbox. */
+            isOpen: v.boolean(),
+            /** The session ends when the account has another one. */
+            generation: count,
+            disabledProtocols,
+            needsSecondFactor,
+            /** The user has no password, here or in a directory, and logs in through the OpenID provider. */
+            isProviderOnly: v.optional(v.boolean()),
+          }),
         }),
       ),
     }),
@@ -181,8 +179,8 @@ export const mailMethods = {
     ...byHubs,
     request: v.strictObject({ afterId: count }),
     response: v.strictObject({
-      mailboxes: v.nullable(
-        v.array(v.strictObject({ id: count, guid: identity, addresses: v.array(address), wasRead: v.boolean() })),
+      mailboxes: v.array(
+        v.strictObject({ id: count, guid: identity, addresses: v.array(address), wasRead: v.boolean() }),
       ),
     }),
   }),

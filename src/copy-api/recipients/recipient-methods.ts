@@ -29,6 +29,7 @@ const limitsOf = <S extends v.GenericSchema>(limit: S) =>
 const named = { guid: v.string(), address: v.string(), displayName: v.string(), createdMs: v.number() };
 const mailbox = v.object({
   ...named,
+  /** Omitted in the response that creates the mailbox. */
   otherAddresses: v.optional(v.array(v.string())),
   /** Its aliases in the user directory. Absent if there are none. */
   directoryAliases: v.optional(v.array(v.string())),
@@ -82,8 +83,6 @@ export const removedMailboxSchema = v.object({
 });
 
 export const recipientMethods = {
-  /** Lists all mailboxes at once. For hosts of a version that does not know the next two methods. */
-  mailboxes: defineMethod('list-mailboxes', { ...byCommands, response: v.array(mailbox) }),
   /**
    * A page of mailboxes, sorted by address: `limit` or a few more, except at the end. `after`: '' or the `next` of the
    * page before. `isBrief`: names and addresses only. `total`: the number in the storage group.

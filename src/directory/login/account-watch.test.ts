@@ -17,7 +17,7 @@ const ADDRESS = 'anna@example.test';
 /** Anna has a session; `look` lets every timer fire once, and says whether it has ended. */
 async function story(held: Partial<HeldAccount> = {}) {
   const { store } = makeWorld();
-  const { id } = await store.createMailbox({ address: ADDRESS, displayName: '', credential: 'first' });
+  const { id, guid } = await store.createMailbox({ address: ADDRESS, displayName: '', credential: 'first' });
   const timers = new Set<() => void>();
   const after: Clock['after'] = (_delayMs, fire) => {
     timers.add(fire);
@@ -30,7 +30,7 @@ async function story(held: Partial<HeldAccount> = {}) {
     ask: async (_group, request) => JSON.parse(String(await handler(encodeBody(request), 'hub'))),
   });
   let hasEnded = false;
-  const release = watch.watch({ storageGroup: 'first', mailboxId: id, phc: 'first', ...held }, () => {
+  const release = watch.watch({ storageGroup: 'first', mailboxId: id, guid, phc: 'first', ...held }, () => {
     hasEnded = true;
   });
   const look = async (): Promise<boolean> => {
@@ -80,7 +80,6 @@ test('accounts: a new password while the old one was being checked: the session 
 
 test('accounts: a revocation between a login and the first look: that session ends, and a later one goes on', async () => {
   const { first, logIn, session } = await loginWorld();
-  await first.store.migrate();
   const { id } = await makeUser(first.store, ADDRESS);
   const login = await logIn(ADDRESS);
   await first.store.data.revoke(id);
@@ -115,7 +114,6 @@ test('accounts: locked: mail comes, and the lock goes with the mailbox to anothe
   assert.equal((await store.deliver(newDelivery(1, [ADDRESS])))[0]?.outcome, 'delivered');
   const { mailbox } = store.departing.describe(store.mailboxById(id)?.guid ?? '');
   const { store: other } = makeWorld({ journal: new MemoryJournal({ epoch: 2 }) });
-  await other.migrate();
   await other.arriving.prepare(mailbox, 'first');
   await other.arriving.arrive(mailbox);
   assert.equal(

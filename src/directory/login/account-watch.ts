@@ -20,9 +20,8 @@ export const accountWatchLimits = {
 export interface HeldAccount {
   readonly storageGroup: string;
   readonly mailboxId: number;
-  /** Absent below format level 7. */
-  readonly guid?: string | undefined;
-  /** Absent below format level 8. The first poll then sets it, and misses any earlier revocation. */
+  readonly guid: string;
+  /** Absent for a mailbox or group that a delegate's access depends on. The first poll then sets it. */
   readonly generation?: number | undefined;
   /** The password hash. Null if the user directory has checked the password, or the session is a delegate's. */
   readonly phc: string | null;
@@ -155,7 +154,7 @@ function questionAbout(sessions: readonly Session[]): AccountsRequest {
 
 function stillHolds(session: Session, account: AccountsResponse['accounts'][number] | undefined): boolean {
   if (!account || !isSamePassword(account.phc, session.phc) || account.generation !== session.generation) return false;
-  if (session.guid !== undefined && account.guid !== undefined && account.guid !== session.guid) return false;
+  if (account.guid !== session.guid) return false;
   if (session.protocol !== undefined && account.disabledProtocols?.includes(session.protocol)) return false;
   if (session.isSingleFactor && account.needsSecondFactor) return false;
   if (session.webSession !== undefined && !account.webSessions?.includes(session.webSession)) return false;

@@ -202,10 +202,10 @@ export class Authenticator {
    */
   async admit({ address, guid }: { address: string; guid: string }, remoteAddress: string): Promise<LoginResult> {
     const mailbox = await this.#find(address);
-    const isOfDirectory = typeof mailbox === 'object' && mailbox.phc === null && !mailbox.access?.isProviderOnly;
+    const isOfDirectory = typeof mailbox === 'object' && mailbox.phc === null && !mailbox.access.isProviderOnly;
     const person = isOfDirectory ? await this.#askDirectory({ user: address, remoteAddress }, address) : mailbox;
     if (person === 'unavailable') return { outcome: 'unavailable' };
-    if (!isOpen(person) || person?.access?.guid !== guid) return await this.refuse(remoteAddress);
+    if (!isOpen(person) || person?.access.guid !== guid) return await this.refuse(remoteAddress);
     return await this.#enter(person, undefined, true);
   }
 
@@ -217,7 +217,7 @@ export class Authenticator {
     const person = await this.#askDirectory({ user: address, remoteAddress }, address);
     if (person === 'unavailable')
       throw temporaryProblem('Busy', 'Cannot check the account: the directory does not answer.');
-    return person?.access?.guid === guid;
+    return person?.access.guid === guid;
   }
 
   /** Refuses a login whose proof the caller found wrong, with the same delay as a wrong password. */
@@ -231,23 +231,23 @@ export class Authenticator {
    */
   async #enter(person: LoginMailbox, wanted: string | undefined, isForPage = false): Promise<LoginResult> {
     const isSingleFactor = person.appPassword === undefined;
-    if (isSingleFactor && !isForPage && (person.access?.needsSecondFactor || this.#options.requiresSecondFactor?.())) {
+    if (isSingleFactor && !isForPage && (person.access.needsSecondFactor || this.#options.requiresSecondFactor?.())) {
       this.#options.logger.warn({ user: person.address }, 'login: the user needs an app password');
       return { outcome: 'wrong' };
     }
-    const opened = wanted === undefined ? person : await this.#find(this.#addressOf(wanted), person.access?.guid);
+    const opened = wanted === undefined ? person : await this.#find(this.#addressOf(wanted), person.access.guid);
     if (opened === 'unavailable') return { outcome: 'unavailable' };
     const { storageGroup, mailboxId, phc, isStillKnown, appPassword } = person;
     const own = {
       storageGroup,
       mailboxId,
-      guid: person.access?.guid,
-      generation: person.access?.generation,
+      guid: person.access.guid,
+      generation: person.access.generation,
       phc,
       isStillKnown,
       appPassword: appPassword?.hash,
       isSingleFactor,
-      disabledProtocols: person.access?.disabledProtocols,
+      disabledProtocols: person.access.disabledProtocols,
     };
     const how = { outcome: 'ok', ...(appPassword && { appPassword: appPassword.name }) } as const;
     if (opened?.storageGroup === storageGroup && opened.mailboxId === mailboxId)
@@ -258,7 +258,7 @@ export class Authenticator {
       this.#options.logger.warn({ user: person.address, mailbox: opened?.address }, 'login: no access to that mailbox');
       return { outcome: 'wrong' };
     }
-    const { disabledProtocols } = opened.access ?? {};
+    const { disabledProtocols } = opened.access;
     const access = { ...namesOf(opened), disabledProtocols, phc: null, userGuid: path.at(-1)?.guid ?? own.guid };
     const memberships = path.map(({ id, member, ...group }) => ({
       ...group,
@@ -270,11 +270,8 @@ export class Authenticator {
   }
 
   /** Empty if the access was granted to the user, and not to a group. */
-  async #accessPath(
-    userGuid: string | undefined,
-    opened: LoginMailbox | undefined,
-  ): ReturnType<typeof findGroupAccess> {
-    if (userGuid === undefined || opened?.access === undefined) return 'denied';
+  async #accessPath(userGuid: string, opened: LoginMailbox | undefined): ReturnType<typeof findGroupAccess> {
+    if (opened === undefined) return 'denied';
     const { storageGroup, access } = opened;
     return access.isOpen
       ? []
@@ -325,7 +322,7 @@ export class Authenticator {
     const address = this.#addressOf(request.user);
     const mailbox = await (request.outlastsFailover ? this.#findAcrossFailover(address) : this.#find(address));
     if (mailbox === 'unavailable') return mailbox;
-    const ofProvider = mailbox?.access?.isProviderOnly ? byAppPassword(mailbox, request) : undefined;
+    const ofProvider = mailbox?.access.isProviderOnly ? byAppPassword(mailbox, request) : undefined;
     if (isOpen(ofProvider)) return ofProvider;
     const found = hasPassword(mailbox) && isOpen(mailbox) ? mailbox : undefined;
     const person = hasPassword(mailbox) ? byAppPassword(found, request) : await this.#findPerson(request, address);
@@ -445,7 +442,7 @@ export class Authenticator {
       if (found === null) return undefined;
       const credential = found.phc === null ? { phc: null } : splitCredential(found.phc);
       const { mailboxId, address, others, access } = found;
-      const addresses = new OwnAddresses(finder, { mailboxId, address, others, guid: access?.guid }, listVersion);
+      const addresses = new OwnAddresses(finder, { mailboxId, address, others, guid: access.guid }, listVersion);
       return { ...found, ...credential, storageGroup: finder.storageGroup, addresses };
     } catch (error) {
       if (!isProblem(error)) throw error;

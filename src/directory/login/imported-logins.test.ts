@@ -23,7 +23,6 @@ async function story() {
     return hash === `{TEST}${password}`;
   });
   const { store } = world.first;
-  await store.migrate();
   const random = new SeededRandom(5);
   const imported = importedCredential('{TEST}old', random);
   const anna = await store.createMailbox({ address: ANNA, displayName: '', credential: imported });

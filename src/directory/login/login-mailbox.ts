@@ -12,18 +12,16 @@ export interface NamedMailbox {
   /** The mailbox's other addresses, if it has any. */
   readonly others?: readonly string[] | undefined;
   readonly storageGroup: string;
-  /** Absent below format level 7. */
   readonly guid?: string | undefined;
 }
 
-type Access = NonNullable<NonNullable<ResponseOf<typeof mailMethods.credential>['found']>['access']>;
+type Access = NonNullable<ResponseOf<typeof mailMethods.credential>['found']>['access'];
 
-export interface LoginMailbox extends NamedMailbox {
+export interface LoginMailbox extends Omit<NamedMailbox, 'guid'> {
   readonly phc: string | null;
   readonly keys?: string | undefined;
   readonly isLocked?: boolean | undefined;
-  /** Absent below format level 7. */
-  readonly access?: Access | undefined;
+  readonly access: Access;
   readonly isStillKnown?: HeldAccount['isStillKnown'];
   readonly addresses: OwnAddresses;
   /** The app password with which the user logged in, if any. */
@@ -38,7 +36,7 @@ export function hasPassword(mailbox: LoginMailbox | undefined): mailbox is Crede
 
 /** Whether the mailbox accepts a login under its own name. */
 export function isOpen(mailbox: LoginMailbox | undefined): boolean {
-  return mailbox !== undefined && mailbox.isLocked !== true && mailbox.access?.isShared !== true;
+  return mailbox !== undefined && mailbox.isLocked !== true && mailbox.access.isShared !== true;
 }
 
 /** The comparison's timing can only leak information about hashes, from which no password can be derived. */
@@ -47,10 +45,10 @@ export function byAppPassword(
   { password }: { password: string },
 ): LoginMailbox | undefined {
   const hash = hashOfAppPassword(password);
-  const appPassword = mailbox?.access?.appPasswords.find((each) => each.hash === hash);
+  const appPassword = mailbox?.access.appPasswords.find((each) => each.hash === hash);
   return mailbox && appPassword && { ...mailbox, appPassword };
 }
 
-export function namesOf({ mailboxId, address, others, storageGroup, access }: LoginMailbox): NamedMailbox {
-  return { mailboxId, address, storageGroup, ...(others && { others }), ...(access && { guid: access.guid }) };
+export function namesOf({ mailboxId, address, others, storageGroup, access }: LoginMailbox) {
+  return { mailboxId, address, storageGroup, ...(others && { others }), guid: access.guid };
 }

@@ -16,8 +16,7 @@ interface Addresses {
 
 interface Account extends Addresses {
   readonly mailboxId: number;
-  /** Absent below format level 7. */
-  readonly guid?: string | undefined;
+  readonly guid: string;
 }
 
 /** `gone`: the account no longer has its last known primary address. `undecided`: no copy can answer now. */
@@ -44,7 +43,7 @@ export class OwnAddresses {
     const response = await tryActive(this.#finder, mailMethods.credential, { address }, { waitMs });
     if (response === undefined) return isUnchanged ? this.#account : 'undecided';
     const { found } = response;
-    if (found?.mailboxId !== mailboxId || (guid !== undefined && found.access?.guid !== guid)) return 'gone';
+    if (found?.mailboxId !== mailboxId || found.access.guid !== guid) return 'gone';
     this.#account = { mailboxId, guid, address: found.address, others: found.others };
     this.#listVersion = version;
     return this.#account;

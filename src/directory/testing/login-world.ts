@@ -110,7 +110,6 @@ export function makeUser(store: StorageGroup, address: string) {
 /** Moves an empty mailbox, like Move-Mailbox. Returns its id in the target. */
 export async function moveMailbox(guid: string, from: StorageGroup, to: StorageGroup): Promise<number> {
   const { mailbox, digest } = from.departing.describe(guid);
-  await to.migrate();
   await to.arriving.prepare(mailbox, 'First');
   assert.ok(await from.departing.leave(guid, digest, 'Second'));
   await to.arriving.arrive(from.departing.describe(guid).mailbox);

@@ -63,5 +63,5 @@ export async function askForUnbound(
   afterId: number,
 ): Promise<readonly UnboundMailbox[] | undefined> {
   const copy = finder.active();
-  return copy && ((await call(copy.rpc, mailMethods.unboundMailboxes, { afterId })).mailboxes ?? undefined);
+  return copy && (await call(copy.rpc, mailMethods.unboundMailboxes, { afterId })).mailboxes;
 }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { DAY_MS } from '../../base/units.ts';
@@ -17,7 +16,6 @@ test('archive: its facts: a failure is as old as its first attempt, through a ta
   const unusable = (): ArchiveSetup => ({
     history: 'h',
     keepMs: DAY_MS,
-    formatLevel: () => HIGHEST_LEVEL,
     open: () => assert.fail('no credentials'),
   });
   let setup = unusable();

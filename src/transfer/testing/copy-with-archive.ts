@@ -2,7 +2,6 @@
 
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { DAY_MS, KIB } from '../../base/units.ts';
@@ -75,14 +74,11 @@ export class CopyWithArchive extends LoneCopy {
       storage: { disk: new FileSystemDisk(join(root, 'copy')) },
       servedMs: () => this.monotonicMs,
       onPutAside: () => undefined,
-      hasBranches: () => true,
-      hasReceipts: () => true,
     };
     const stream = await streamOf(history, signature);
     const parts = { ...sending, ...PIECE_SIZES, signature, limits, root: stream, fork: undefined, stream };
     const setup: ArchiveSetup = {
       history: HISTORY.id,
-      formatLevel: () => HIGHEST_LEVEL,
       open: () => history,
       keepMs: 14 * DAY_MS,
       drill: (subject, onProgress) =>

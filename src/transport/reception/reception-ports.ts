@@ -46,7 +46,6 @@ export interface ReceptionPorts {
 export interface LoginAccount {
   readonly address: string;
   readonly storageGroup: string;
-  /** Absent below format level 7. */
   readonly guid?: string | undefined;
   /** Further addresses of the same mailbox. */
   readonly others?: readonly string[] | undefined;

@@ -3,10 +3,11 @@
  * These include the ones behind groups and an administrator's forwarding. What only the delivery reveals, such as a
  * redirect by a script, is counted before it leaves (sending/clearance.ts).
  */
+import { present } from '../../base/assert.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { tryActive } from '../../copy-api/client/try-active.ts';
 import { senderMethods } from '../../copy-api/mailflow/sender-methods.ts';
-import { askForExternalTargets, askToCountSent } from '../../directory/sending-limits.ts';
+import { askForExternalTargets } from '../../directory/sending-limits.ts';
 import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
 import { trackingIdOf } from '../../mail/transit/tracking.ts';
 import type { SendingLimits } from '../../settings/transport-settings.ts';
@@ -30,10 +31,6 @@ export async function refusalOfSubmission(
   // Use the account's storage group, not the recipients': mail for a contact leaves through any group that is served.
   const finder = finders.find(({ storageGroup }) => storageGroup === login.storageGroup);
   const direct = new Set(recipients.flatMap(({ address, isOutgoing }) => (isOutgoing ? address : [])));
-  if (login.guid === undefined) {
-    const request = { address: login.address, recipients: direct.size, limits };
-    return replyTo(direct.size === 0 ? 'allowed' : await askToCountSent(finder, request));
-  }
   const local = recipients.flatMap(({ address, isOutgoing }) => (isOutgoing ? [] : address));
   const targets = await askForExternalTargets(finders, local, rules.isOurs);
   // Without local recipients nothing can lead to the same address again, so the store need not remember addresses.
@@ -43,13 +40,15 @@ export async function refusalOfSubmission(
     otherRecipients: local.length === 0 ? direct.size : 0,
   };
   const request = {
-    guid: login.guid,
+    guid: present(login.guid, 'A login has a GUID'),
     messageKey: trackingIdOf(delivery),
     recipients: named,
     submission,
     limits,
     isTrial: stored?.isTrial,
   };
+  // Without a response the message goes into the hub's queue as usual. That lets at most one message per connection
+  // through, because the next recipient needs an active copy again (directory/outbound-route.ts).
   return replyTo((await tryActive(finder, senderMethods.count, request))?.verdict ?? 'allowed');
 }
 

@@ -92,9 +92,7 @@ export function viewOf(store: StorageGroup) {
 }
 
 export async function emptyStore(epoch = 1) {
-  const world = makeWorld({ seed: epoch, journal: new MemoryJournal({ epoch }), packBytes: 1 << 24 });
-  await world.store.migrate();
-  return world;
+  return makeWorld({ seed: epoch, journal: new MemoryJournal({ epoch }), packBytes: 1 << 24 });
 }
 
 export async function dovecotWorld() {
