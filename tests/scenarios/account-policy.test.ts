@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { DAY_MS } from '../../src/base/units.ts';
 import { withoutCryptography } from '../life-cycle/world/front-end.ts';
 import { OPERATOR, SECOND, STRANGER } from '../life-cycle/world/names.ts';
@@ -10,9 +9,9 @@ import { World } from '../life-cycle/world/world.ts';
 
 const Identity = 'anna@a.test';
 
-async function start(t: TestContext, formatLevel = neededLevel.accountPolicy) {
+async function start(t: TestContext) {
   for (const undo of withoutCryptography()) t.after(undo);
-  const world = new World(formatLevel);
+  const world = new World();
   t.after(() => world.close());
   await world.start();
   const run = (command: string, parameters = {}, caller = OPERATOR) => world.execute(caller, command, parameters);
@@ -65,12 +64,6 @@ test("account policy: a domain administrator: reads it, and sets only her own us
   };
   assert.deepEqual(await run('Get-CASMailbox', {}, 'a.test'), [{ Identity, PopEnabled: false, ...rest }]);
   assert.deepEqual(await run('Get-CASMailbox', {}, 'b.test'), []);
-});
-
-test('account policy: at the previous format level: refused', async (t) => {
-  const { run } = await start(t, neededLevel.accountPolicy - 1);
-  await assert.rejects(run('Set-OrganizationConfig', { MinPasswordLength: 9 }), { code: 'FormatLevelTooLow' });
-  await assert.rejects(run('Set-CASMailbox', { Identity, PopEnabled: false }), { code: 'FormatLevelTooLow' });
 });
 
 test('quota warnings: a rename, a move and a failover: the next one comes after a week, and no sooner', async (t) => {

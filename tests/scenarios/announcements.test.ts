@@ -9,9 +9,7 @@ import type { Acceptor } from '../../src/cluster/votes/acceptor.ts';
 import { altered } from '../../src/sim/bug-ports.ts';
 import type { ClusterOptions } from '../../src/sim/cluster-options.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
-import { presentSoftware } from '../../src/sim/software-versions.ts';
 
-const LEVEL_7 = { software: { ...presentSoftware, highest: 7 } };
 const THREE = { nodes: ['node1', 'node2', 'node3'] };
 const SETTLE_MS = 3_000;
 const { graceMs, leaseMs, renewalMs, watchMs } = defaultTiming;
@@ -51,9 +49,7 @@ test('C18: an idle cluster: each passive node reads the register about once a se
   }
 });
 
-test('C18: at level 7, or without heartbeats in one direction: both nodes poll', async () => {
-  const earlier = await idleRounds(LEVEL_7);
-  assert.ok(earlier.peek >= 130 && earlier.prepare === earlier.accept, JSON.stringify(earlier));
+test('C18: without heartbeats in one direction: both nodes poll', async () => {
   const oneWay = await idleRounds({}, ({ cluster, active, passive }) =>
     cluster.network.delayDatagrams(passive.name, active.name, () => []),
   );
@@ -74,21 +70,15 @@ async function takeoverMs(options: Partial<ClusterOptions>, fail: (stage: Stage)
   return tookMs;
 }
 
-test('C18: the active node loses power: the takeover is not later than by polling', async () => {
-  const losePower = async ({ active }: Stage): Promise<void> => active.losePower();
-  const [announced, polled] = [[] as number[], [] as number[]];
-  for (const seed of [1, 2, 3, 4]) {
-    announced.push(await takeoverMs({ seed }, losePower));
-    polled.push(await takeoverMs({ seed, ...LEVEL_7 }, losePower));
-  }
-  const sum = (times: number[]): number => times.reduce((total, each) => total + each);
-  const said = `${announced.join()} against ${polled.join()}`;
-  assert.ok(Math.min(...announced) >= graceMs && Math.max(...announced) <= Math.max(...polled), said);
-  assert.ok(sum(announced) <= sum(polled), said);
-});
-
 /** The grace in whole polls, the poll that sees the last renewal, and the takeover itself. */
 const POLLED_MS = graceMs + 2 * watchMs;
+
+test('C18: the active node loses power: the takeover is not later than by polling', async () => {
+  for (const seed of [1, 2, 3, 4]) {
+    const tookMs = await takeoverMs({ seed }, async ({ active }) => active.losePower());
+    assert.ok(tookMs >= graceMs && tookMs <= POLLED_MS, `seed ${seed}: ${tookMs} ms`);
+  }
+});
 
 test('C18: the last renewals are not announced: the grace period counts from the last one all the same', async () => {
   const tookMs = await takeoverMs({}, async ({ cluster, active, passive }) => {

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Client, literal, makeWorld } from '../../src/access/imap/testing/imap-world.ts';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
-import { HIGHEST_LEVEL, neededLevel } from '../../src/base/format-levels.ts';
 import { DAY_MS } from '../../src/base/units.ts';
 import { moveMethods } from '../../src/copy-api/mailboxes/move-methods.ts';
 import { cardText } from '../../src/dav/testing/dav-world.ts';
@@ -55,9 +54,8 @@ test('hidden: a sharee, a delegate and the owner: reach no event through mail fo
 });
 
 test('hidden: IMAP commands that name the folder of a calendar: are refused, and change nothing', async () => {
-  const world = await makeWorld({ formatLevel: HIGHEST_LEVEL });
+  const world = await makeWorld();
   const { store, mailboxId } = world;
-  await store.migrate();
   const { folder } = await store.collections.create(mailboxId, PROJECTS, LOOK);
   const client = new Client(world);
   const message = literal('Subject: a\r\n\r\nText\r\n');
@@ -243,18 +241,4 @@ test("a domain's next owner: gets no share of the earlier users, also when those
   }
   // The removed user is not shown by her address, which is somebody else's now.
   assert.doesNotMatch(JSON.stringify(await run('Get-MailboxAccess', { Identity: FORMER })), /eva@/);
-});
-
-test('upgrade: at the previous format level: a share is refused and writes nothing; shares and events work afterwards', async (t) => {
-  const { run, at, read, put, remove, dav, target } = await startCalendarWorld(t, neededLevel.calendars - 1);
-  const { nextLsn } = at(ANNA).group;
-  await assert.rejects(run(...share(ANNA, CY)), { code: 'FormatLevelTooLow' });
-  assert.equal(at(ANNA).group.nextLsn, nextLsn);
-  await run('Set-ClusterVersion');
-  for (const name of ['a', 'b']) await put(name, event(name));
-  const { token } = await dav('changes', target());
-  await remove('b');
-  assert.deepEqual((await dav('changes', { ...target(), token })).removed, ['b']);
-  await run(...share(ANNA, CY));
-  assert.deepEqual(await read(DEFAULT_CALENDAR, ANNA, CY), { a: event('a') });
 });

@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { publishingLimits } from '../../src/dav/publishing/limits.ts';
 import { PublishedFiles } from '../../src/dav/publishing/published-files.ts';
@@ -168,7 +167,7 @@ test('publishing: the calendar is deleted: its URL ends, and a new one of that n
   assert.deepEqual([await statusOf(url), await statusOf(kept), (await listed()).length], [404, 200, 1]);
 });
 
-test('publishing: forbidden: stops existing URLs and new ones, and is the state after an upgrade', async (t) => {
+test('publishing: forbidden: stops existing URLs and new ones', async (t) => {
   const { run, allow, publish, statusOf, listed } = await startPublishing(t);
   const url = await publish();
   await allow(false);
@@ -180,16 +179,6 @@ test('publishing: forbidden: stops existing URLs and new ones, and is the state 
   await allow(false);
   await run(SET, { Identity: CALENDAR, PublishEnabled: false });
   assert.deepEqual(await listed(), []);
-
-  const old = await startCalendarWorld(t, neededLevel.publishedCalendars - 1);
-  const code = 'FormatLevelTooLow';
-  await assert.rejects(old.run('Set-OrganizationConfig', { CalendarPublishingEnabled: true }), { code });
-  await assert.rejects(old.run(SET, { Identity: CALENDAR, PublishEnabled: true }), { code });
-  const change = { detail: 'full', secret: 'a'.repeat(48), renews: false } as const;
-  await assert.rejects(old.dav('publish', { ...old.target(), change, source: 'self-service' }), { code });
-  await old.run('Set-OrganizationConfig', { CalendarPublishingEnabled: false, MinPasswordLength: 9 });
-  assert.deepEqual(old.world.cluster.document().accountPolicy, { minPasswordLength: 9 });
-  assert.equal((await old.run('Get-OrganizationConfig'))[0]?.['CalendarPublishingEnabled'], false);
 });
 
 test("publishing: delegates, editors and another customer's administrator: neither publish nor see it", async (t) => {

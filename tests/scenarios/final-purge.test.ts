@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { asOwner, ownerMethods } from '../../src/copy-api/accounts/owner-methods.ts';
 import { moveMethods } from '../../src/copy-api/mailboxes/move-methods.ts';
 import { SCHEDULING_INBOX } from '../../src/mail/collection-names.ts';
@@ -15,8 +14,8 @@ import { SECOND } from '../life-cycle/world/names.ts';
 const THIEF = 'billing@phish.test';
 const PURGE = { From: THIEF, DeleteContent: true };
 
-async function start(t: TestContext, level?: number) {
-  const started = await startWorld(t, [[ANNA, BO], [CY]], level);
+async function start(t: TestContext) {
+  const started = await startWorld(t, [[ANNA, BO], [CY]]);
   const { world } = started;
   const at = (address: string) => {
     const group = world.groups.find(({ store }) => store.mailboxByAddress(address)) ?? assert.fail();
@@ -91,14 +90,6 @@ for (const scope of [{}, { Identity: BO }])
     );
     assert.partialDeepStrictEqual(await run('Get-RecoverableItems', { Identity: BO }), [{ Subject: 'mail-2' }]);
   });
-
-test('a purge: from before the upgrade: its user can still restore it', async (t) => {
-  const { run, receive, undelete } = await start(t, neededLevel.hiddenItems - 1);
-  await receive('mail-1', [ANNA]);
-  await run('Search-Mailbox', PURGE);
-  await run('Set-ClusterVersion');
-  assert.deepEqual(await undelete(ANNA), [1, 1]);
-});
 
 test('a restore: purged mail is left out unless it is asked for, and an erased source causes a warning', async (t) => {
   const { world, run, receive, emptyInbox, subjectsOf } = await start(t);

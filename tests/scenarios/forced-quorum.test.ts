@@ -39,7 +39,7 @@ const worlds: Readonly<Record<string, Partial<ClusterOptions>>> = {
   sync: {},
   'sync-strict': { mode: 'sync-strict' },
   async: { mode: 'async' },
-  'an earlier format level': { software: earlierSoftware },
+  'the previous format level': { software: earlierSoftware },
 };
 
 for (const [name, options] of Object.entries(worlds)) {

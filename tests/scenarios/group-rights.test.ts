@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { parseMessage } from '../../src/mail/message/mime.ts';
 import { encodeStructure } from '../../src/mail/message/structure/structure-codec.ts';
 import { encodeTrace } from '../../src/mail/transit/delivery-trace.ts';
@@ -19,15 +18,11 @@ const [ANNA, BO, CY, DORA, INFO, TEAM, INNER] = [
 ] as const;
 
 /** Anna is in the team. Bo is in it through a group in the other storage group. */
-async function start(t: TestContext, level?: number) {
-  const parts = await startWorld(
-    t,
-    [
-      [ANNA, CY],
-      [BO, DORA],
-    ],
-    level,
-  );
+async function start(t: TestContext) {
+  const parts = await startWorld(t, [
+    [ANNA, CY],
+    [BO, DORA],
+  ]);
   const { world, run, logIn } = parts;
   await run('New-DistributionGroup', { Identity: INNER, Members: [BO], StorageGroup: SECOND });
   await run('New-DistributionGroup', { Identity: TEAM, Members: [ANNA, INNER], StorageGroup: FIRST });
@@ -146,12 +141,6 @@ test('group rights: a storage group is down: a known member passes, and another 
   await run('Add-MailboxPermission', { Identity: INFO, User: TEAM });
   world.cluster.hosted(SECOND).stop();
   assert.deepEqual([(await open(ANNA)).outcome, (await open(CY)).outcome], ['ok', 'unavailable']);
-});
-
-test('group rights: below their format level: they are refused', async (t) => {
-  const { run, limit } = await start(t, neededLevel.groupRights - 1);
-  await assert.rejects(limit({ RequireSenderAuthenticationEnabled: true }), { code: 'FormatLevelTooLow' });
-  await assert.rejects(run('Add-MailboxPermission', { Identity: INFO, User: TEAM }), { code: 'FormatLevelTooLow' });
 });
 
 test('group rights: a storage group is down, and only users have rights: a denial is final', async (t) => {

@@ -292,7 +292,7 @@ test('JMAP sending: the node, the hub or the front end fails after any record: e
   const armed = faultsAfterRecords(t);
   const group = groupOf(ANNA);
   const faults = {
-    node: () => group.failOver(world.cluster.formatLevel),
+    node: () => group.failOver(),
     hub: () => world.groups.map(({ copies }) => copies.network.cut('hub')),
     access: () => group.copies.network.cut(ACCESS),
   };

@@ -6,7 +6,6 @@ import { organisationChecks, spreadOrganisation } from '../../src/admin/organisa
 import { changePolicy, readPolicy } from '../../src/admin/policy-storage/stored-policy.ts';
 import { registry } from '../../src/admin/registry.ts';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
-import { HIGHEST_LEVEL, neededLevel } from '../../src/base/format-levels.ts';
 import { silentLogger as logger } from '../../src/base/logger.ts';
 import { MIB } from '../../src/base/units.ts';
 import { MAX_BOUND_DOMAINS } from '../../src/cluster/limits.ts';
@@ -21,9 +20,9 @@ import { World } from '../life-cycle/world/world.ts';
 const words: PolicyPart<readonly string[]> = { name: 'words', empty: [] };
 const [OWN = '', OTHER = ''] = CUSTOMERS;
 
-async function start(t: TestContext, level = HIGHEST_LEVEL) {
+async function start(t: TestContext) {
   for (const undo of withoutCryptography()) t.after(undo);
-  const world = new World(level);
+  const world = new World();
   t.after(() => world.close());
   await world.start();
   const { cluster } = world;
@@ -103,12 +102,6 @@ test("mail policy: a domain's part: only its present owner reaches it", async (t
 
 test('mail policy: a part that is too large: it is refused', async (t) => {
   await assert.rejects((await start(t)).set(['x'.repeat(MIB)]), { code: 'PolicyTooLarge' });
-});
-
-test('mail policy: below its format level: it is empty, and changes are refused', async (t) => {
-  const { cluster, set } = await start(t, neededLevel.mailPolicy - 1);
-  assert.deepEqual(await readPolicy(cluster, words), []);
-  await assert.rejects(set(['a']), { code: 'FormatLevelTooLow' });
 });
 
 test('mail policy: the storage groups lack only a change of other settings: a new hub still gets it', async (t) => {

@@ -31,7 +31,7 @@ const DELETE = { From: 'ann@evil.test', DeleteContent: true };
 
 /** Anna and Bert are in different storage groups, and each has both messages. */
 async function setUp(t: TestContext) {
-  const world = new World(8);
+  const world = new World();
   t.after(() => world.close());
   await world.start();
   const at = (address: string, name = 'INBOX') => {
@@ -160,8 +160,6 @@ test('mailbox search: roles and customers: each reaches only what it may', async
   assert.deepEqual(await search(DELETE, 'a.test'), [`${ANNA} 1 1 1`]);
   assert.match(world.cluster.progress.at(-1) ?? '', /searched: 1\./);
   assert.equal(at(BERT).folder.messageCount, 2);
-  world.cluster.formatLevel = 7;
-  await assert.rejects(search({}), /Set-ClusterVersion/);
 });
 
 test('mailbox search: a failover or move at each request: every match is counted and deleted once', async (t) => {

@@ -2,10 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
-import { neededLevel } from '../../src/base/format-levels.ts';
-import { decodeFact } from '../../src/store/facts.ts';
 import { ANNA, BO, CY, EVA, imipMail, meetingText, ROOM, startMeetings } from '../life-cycle/start-meetings.ts';
 import { FRIEND } from '../life-cycle/world/names.ts';
+import { withoutMemoryFields } from '../support/old-meetings.ts';
 
 const WEEKLY = ['DTSTART;TZID=Europe/Berlin:20270104T090000', 'DURATION:PT1H', 'RRULE:FREQ=WEEKLY'];
 const ALARM = 'BEGIN:VALARM\r\nACTION:DISPLAY\r\nDESCRIPTION:Hers\r\nTRIGGER:-PT5M\r\nEND:VALARM\r\nEND:VEVENT';
@@ -145,14 +144,9 @@ test('rooms: a manager ends private bookings by what she sees of them, and a mer
   for (const uid of ['m', 'n']) assert.deepEqual(await answersOf(ANNA, uid), ['room DECLINED']);
 });
 
-test('agreement: meetings from before the upgrade: nothing new is stored until then, and they converge afterwards', async (t) => {
-  const { world, run, put, remove, answersOf, objectsOf } = await startMeetings(t, {}, neededLevel.meetingChecks - 1);
-  await put(ANNA, meetingText('m', ANNA, [CY, ROOM]));
-  const records = world.groups.flatMap(({ log }) => log);
-  assert.ok(records.every(({ kind, payload }) => decodeFact(kind, payload).type !== 'MeetingChecksSet'));
-  assert.ok(records.every(({ payload }) => !/meetingUid|"invited"/.test(Buffer.from(payload).toString())));
-  await assert.rejects(run('Remove-Mailbox', { Identity: ANNA, CancelMeetings: true }), /format level 9/);
-  await run('Set-ClusterVersion');
+test('agreement: copies of an old release, which do not say how their owners were invited: they converge', async (t) => {
+  const { world, run, put, remove, answersOf, objectsOf } = await startMeetings(t);
+  await withoutMemoryFields(t, ['invited'], () => put(ANNA, meetingText('m', ANNA, [CY, ROOM])));
   await run('Set-Mailbox', { Identity: ANNA, AccountDisabled: true });
   await remove(ANNA, 'm');
   assert.deepEqual([await answersOf(CY, 'm'), await objectsOf(ROOM)], [['cancelled'], []]);

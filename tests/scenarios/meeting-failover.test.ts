@@ -29,7 +29,7 @@ async function atEveryRecord(t: TestContext, world: World, step: (round: number)
       'It has the journal',
     );
     journal.records.splice(kept);
-    armed.done = group.failOver(world.cluster.formatLevel);
+    armed.done = group.failOver();
   };
   const undo = replace(
     MemoryJournal.prototype,

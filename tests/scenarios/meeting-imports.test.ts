@@ -1,7 +1,6 @@
 /** Meetings that Import-Mailbox brings from another server. tests/life-cycle/meetings generates the combinations. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { unsampledTest as test } from '../../src/base/testing/sample.ts';
 import { importItems } from '../../src/dav/transfer/import-file.ts';
 import { readFile } from '../../src/dav/transfer/read-file.ts';
@@ -28,8 +27,8 @@ function oldText(uid: string, organiser: string, answers: Record<string, string>
   return meetingText(uid, organiser, [], ...attendees, ...lines).replace('DTSTAMP:2027', 'DTSTAMP:2020');
 }
 
-async function start(t: TestContext, level?: number) {
-  const started = await startMeetings(t, withOldServer, level);
+async function start(t: TestContext) {
+  const started = await startMeetings(t, withOldServer);
   const { world, call, targetOf, settle } = started;
   return {
     ...started,
@@ -236,11 +235,4 @@ test("imported meetings: a user's own import, a delegate's and another customer'
   assert.match(JSON.stringify(outcomes), /is not booked: it has another event with this UID/);
   assert.match(await textOf(ROOM, 'his'), /DTSTART:20270104.*ORGANIZER[^:]*:mailto:bo/s);
   assert.deepEqual(await answersOf(BO, 'his'), ['room ACCEPTED']);
-});
-
-test('imported meetings: below their format level: stored like other events, with a warning about the room', async (t) => {
-  const { migrate, objectsOf } = await start(t, neededLevel.importedMeetings - 1);
-  const text = oldText('m', ANNA, {}, `ATTENDEE;CUTYPE=ROOM;PARTSTAT=ACCEPTED:mailto:${ROOM}`);
-  assert.match(JSON.stringify(await migrate(ANNA, text)), /"added".*is not booked: that needs format level 9/);
-  assert.deepEqual([(await objectsOf(ANNA))[0]?.text, await objectsOf(ROOM)], [text, []]);
 });

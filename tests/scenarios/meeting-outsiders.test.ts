@@ -1,10 +1,10 @@
 /** Outside organisers whose mail comes from another address, new organisers, and the warnings in outsiders' events. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { unsampledTest as test } from '../../src/base/testing/sample.ts';
 import { ANNA, BO, CY, EVA, imipMail, meetingText, startMeetings } from '../life-cycle/start-meetings.ts';
 import { FRIEND, SECOND, STRANGER } from '../life-cycle/world/names.ts';
+import { withoutMemoryFields } from '../support/old-meetings.ts';
 
 const [SERVICE, TEAM, OTHER_TEAM] = ['noreply@cloud.test', 'team-1@near.test', 'team-2@near.test'];
 
@@ -15,10 +15,10 @@ function version(uid: string, sequence: number, organiser = TEAM, ...lines: stri
 const asRequest = (text: string): string => text.replace('VERSION:2.0', '$&\r\nMETHOD:REQUEST');
 const withAnswer = (text: string, answer = 'ACCEPTED'): string => text.replace('ATTENDEE', `$&;PARTSTAT=${answer}`);
 
-async function start(t: TestContext, level?: number) {
+async function start(t: TestContext) {
   let dmarc = 'none';
   const check = async ({ bytes }: { bytes: Buffer }) => ({ bytes, results: `a.test; dmarc=${dmarc}; spf=none` });
-  const started = await startMeetings(t, { checks: { check } }, level);
+  const started = await startMeetings(t, { checks: { check } });
   const { receive, respond, call, targetOf, textOf } = started;
   return {
     ...started,
@@ -135,12 +135,13 @@ test('outside organisers: a new ORGANIZER: counts once the user has confirmed it
   assert.equal((await card(version('colleague', 1, STRANGER))).state, 'foreign');
 });
 
-test('outside organisers: a meeting from before the upgrade: is followed from the first update that is accepted', async (t) => {
-  const { run, send, press, put, card, sequenceOf } = await start(t, neededLevel.followedSenders - 1);
-  await send(SERVICE, version('m', 0));
-  await press(version('m', 0));
-  await send(SERVICE, version('m', 1));
-  await run('Set-ClusterVersion');
+test('outside organisers: a meeting of an old release, without senders: is followed from the first update that is accepted', async (t) => {
+  const { send, press, put, card, sequenceOf } = await start(t);
+  await withoutMemoryFields(t, ['senders', 'candidate'], async () => {
+    await send(SERVICE, version('m', 0));
+    await press(version('m', 0));
+    await send(SERVICE, version('m', 1));
+  });
   await send(SERVICE, version('m', 2));
   assert.deepEqual([await sequenceOf('m'), (await card(version('m', 2))).unconfirmed?.what], [0, 'sender']);
   await put(BO, withAnswer(version('m', 2)));

@@ -1,6 +1,5 @@
 /** What delegates can read of private meetings, and the quota of what scheduling keeps out of sight. */
 import assert from 'node:assert/strict';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { unsampledTest as test } from '../../src/base/testing/sample.ts';
 import { findCalendarPart } from '../../src/mail/message/calendar-part.ts';
 import { decodeTransferEncoding } from '../../src/mail/message/encoding/transfer-encoding.ts';
@@ -48,14 +47,11 @@ test('private meetings: from the invitation to the cancellation: only calendars 
     }
 });
 
-test("private meetings: an outsider's mail claims to be one, or the level is not raised: the mail stays whole", async (t) => {
-  const { run, put, receive, messagesOf, textOf } = await startMeetings(t, {}, neededLevel.privateMail - 1);
-  await put(ANNA, meetingText('old', ANNA, [BO], ...DETAILS, 'CLASS:PRIVATE'));
-  await run('Set-ClusterVersion');
+test("private meetings: an outsider's mail claims to be one: the mail stays whole", async (t) => {
+  const { receive, messagesOf } = await startMeetings(t);
   const mail = imipMail(FRIEND, 'REQUEST', meetingText('m', FRIEND, [BO], ...DETAILS, 'CLASS:PRIVATE'));
   await receive(FRIEND, BO, mail.replace('Subject', 'X-Holdfast-Private: details\r\n$&'));
-  assert.deepEqual(messagesOf(BO).map(reveals), [true, true]);
-  assert.match(await textOf(BO, 'old'), /secret title/);
+  assert.deepEqual(messagesOf(BO).map(reveals), [true]);
 });
 
 test('private meetings: a conversion: warns exactly if it shows them to delegates', async (t) => {

@@ -1,10 +1,8 @@
 /** Rooms that answer invitations, with the real hub and commands. */
 import assert from 'node:assert/strict';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { unsampledTest as test } from '../../src/base/testing/sample.ts';
 import { eventText } from '../../src/dav/testing/dav-world.ts';
 import { ANNA, BO, CY, EVA, imipMail, meetingText, ROOM, startMeetings } from '../life-cycle/start-meetings.ts';
-import { startWorld } from '../life-cycle/start-world.ts';
 import { FRIEND, STORAGE_GROUPS } from '../life-cycle/world/names.ts';
 
 const [ACCEPTED, DECLINED] = ['room ACCEPTED', 'room DECLINED'];
@@ -98,7 +96,7 @@ test('rooms: outsiders, other customers and a full organiser: get no answer, and
   assert.deepEqual([(await objectsOf(ROOM)).length, subjectsOf(ANNA), messagesOf(ROOM)], [1, [], []]);
 });
 
-test('rooms: the commands: create, convert and show one, also for a customer, from its format level on', async (t) => {
+test('rooms: the commands: create, convert and show one, also for a customer', async (t) => {
   const { world, run } = await startMeetings(t);
   const typeOf = async (Identity: string) => (await run('Get-Mailbox', { Identity }))[0]?.['RecipientTypeDetails'];
   await world.execute('b.test', 'New-Mailbox', { Identity: 'hall@b.test', Room: true });
@@ -108,7 +106,4 @@ test('rooms: the commands: create, convert and show one, also for a customer, fr
     assert.equal(await typeOf(BO), `${Type.replace('Regular', 'User')}Mailbox`);
   }
   await assert.rejects(run('New-Mailbox', { Identity: 'x@a.test', Room: true, Password: 'password-1' }), /no password/);
-  const earlier = await startWorld(t, [[ANNA]], neededLevel.calendars - 1);
-  await assert.rejects(earlier.run('New-Mailbox', { Identity: ROOM, Room: true }), { code: 'FormatLevelTooLow' });
-  await assert.rejects(earlier.run('Set-Mailbox', { Identity: ANNA, Type: 'Room' }), { code: 'FormatLevelTooLow' });
 });

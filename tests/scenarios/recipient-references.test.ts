@@ -5,10 +5,11 @@ import { storageGroupsOf } from '../../src/admin/objects.ts';
 import { migrateReferences } from '../../src/admin/recipients/reference-migration.ts';
 import { GROUP as FIRST } from '../../src/admin/testing/fake-cluster.ts';
 import { sleep } from '../../src/base/clock.ts';
-import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
+import { addressIn } from '../../src/mail/transit/recipient-reference.ts';
 import { ReferenceMigrator } from '../../src/service/organisation/reference-migrator.ts';
+import { recipientsSet } from '../../src/store/recipients/plan-recipients.ts';
 import { redeliveryLimits } from '../../src/transport/limits.ts';
 import { subjectOf } from '../life-cycle/checks.ts';
 import { withoutCryptography } from '../life-cycle/world/front-end.ts';
@@ -18,9 +19,9 @@ import { World } from '../life-cycle/world/world.ts';
 const [ANNA, BO, CY, DORA, TEAM] = ['anna@a.test', 'bo@a.test', 'cy@a.test', 'dora@a.test', 'team@a.test'] as const;
 
 /** Anna and Bo are in the first storage group, Cy and Dora in the second. */
-async function begin(t: TestContext, formatLevel = HIGHEST_LEVEL) {
+async function begin(t: TestContext) {
   for (const undo of withoutCryptography()) t.after(undo);
-  const world = new World(formatLevel);
+  const world = new World();
   t.after(() => world.close());
   await world.start();
   const run = (command: string, Identity?: string, more = {}, caller = OPERATOR) =>
@@ -207,9 +208,9 @@ test('references: the operator gives a target to another customer: its first cus
   assert.deepEqual(await members(), []);
 });
 
-/** At level 7: Cy is renamed, Dora is removed, and nobody has the address of a third member any more. */
+/** The rows of an old release name recipients by address. Cy is renamed, Dora is removed, and nobody has the address of a third member any more. */
 async function upgraded(t: TestContext) {
-  const story = await begin(t, 7);
+  const story = await begin(t);
   const { world, run, create } = story;
   await create('info@a.test', SECOND);
   await run('New-DistributionGroup', TEAM, { Members: [CY, DORA, 'info@a.test', FRIEND], StorageGroup: FIRST });
@@ -218,12 +219,19 @@ async function upgraded(t: TestContext) {
   await run('Remove-Mailbox', DORA);
   await run('Set-Mailbox', 'info@a.test', { PrimarySmtpAddress: 'shop@a.test' });
   await run('Set-Mailbox', 'shop@a.test', { RemoveEmailAddress: ['info@a.test'] });
-  world.cluster.formatLevel = HIGHEST_LEVEL;
+  const first = world.cluster.hosted(FIRST);
+  for (const owner of [TEAM, ANNA]) {
+    const { id } = first.store.mailboxByAddress(owner) ?? assert.fail();
+    const stored = first.store.recipients.recipients(id) ?? assert.fail();
+    // As the migration of the schema leaves them.
+    const elsewhere = stored.elsewhere.map((reference) => `? ${addressIn(reference)}`);
+    first.appendUnapplied(recipientsSet(id, { ...stored, elsewhere }, stored));
+  }
   for (const name of STORAGE_GROUPS) await world.failOver(name);
   return story;
 }
 
-test('references: the upgrade to level 8: addresses become GUIDs, and what cannot be resolved is kept and reported', async (t) => {
+test('references: rows of an old release: addresses become GUIDs, and what cannot be resolved is kept and reported', async (t) => {
   const { world, run, create, send, inbox, bounces, column } = await upgraded(t);
   const groups = storageGroupsOf(await world.cluster.register());
   const report = await world.finish(migrateReferences(world.cluster, groups));
@@ -276,12 +284,11 @@ test('references: the move of a member never ends: its mail is deferred like any
   assert.match(outbox.message(outbox.lastId)?.recipients[0]?.lastReply ?? '', /^451 /);
 });
 
-for (const formatLevel of [7, HIGHEST_LEVEL])
-  test(`references: level ${formatLevel}, a member moves into its group's storage group: it cannot be added twice`, async (t) => {
-    const { run } = await begin(t, formatLevel);
-    await run('New-DistributionGroup', TEAM, { Members: [CY], StorageGroup: FIRST });
-    await run('Move-Mailbox', undefined, { Identity: [CY], TargetDatabase: FIRST });
-    await assert.rejects(run('Add-DistributionGroupMember', TEAM, { Member: [CY] }), { code: 'MemberExists' });
-    await run('Remove-DistributionGroupMember', TEAM, { Member: [CY] });
-    assert.deepEqual(await run('Get-DistributionGroupMember', TEAM), []);
-  });
+test("references: a member moves into its group's storage group: it cannot be added twice", async (t) => {
+  const { run } = await begin(t);
+  await run('New-DistributionGroup', TEAM, { Members: [CY], StorageGroup: FIRST });
+  await run('Move-Mailbox', undefined, { Identity: [CY], TargetDatabase: FIRST });
+  await assert.rejects(run('Add-DistributionGroupMember', TEAM, { Member: [CY] }), { code: 'MemberExists' });
+  await run('Remove-DistributionGroupMember', TEAM, { Member: [CY] });
+  assert.deepEqual(await run('Get-DistributionGroupMember', TEAM), []);
+});

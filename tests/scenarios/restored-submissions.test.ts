@@ -20,7 +20,6 @@ import { FILE_BYTES, LoneCopy } from '../../src/transfer/testing/lone-copy.ts';
 for (const restored of ['copy', 'cluster'])
   test(`JMAP sending: a ${restored} is restored with a held message: only its report is left to send`, async (t) => {
     const copy = new LoneCopy(t);
-    copy.formatLevel = HIGHEST_LEVEL;
     await copy.start();
     const dueMs = copy.wallMs + DAY_MS;
     const held: Partial<Submission> = {

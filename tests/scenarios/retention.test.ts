@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { execute } from '../../src/admin/registry.ts';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { DAY_MS } from '../../src/base/units.ts';
 import { moveMethods } from '../../src/copy-api/mailboxes/move-methods.ts';
@@ -24,8 +23,8 @@ import { World } from '../life-cycle/world/world.ts';
 const [ANNA, BERT] = ['anna@a.test', 'bert@b.test'];
 const ERASE = { Permanent: true };
 
-async function setUp(t: TestContext, formatLevel = neededLevel.retention) {
-  const world = new World(formatLevel);
+async function setUp(t: TestContext) {
+  const world = new World();
   t.after(() => world.close());
   await world.start();
   const run = (command: string, Identity: unknown, rest = {}) =>
@@ -273,12 +272,4 @@ test("erasure: a dumpster and a fork have its mail: neither gives it to the addr
     tail.messages.map((message) => tail.stateOf(message, queries).state),
     ['removed', 'removed', 'removed'],
   );
-});
-
-test('retention: below its format level: all three are refused', async (t) => {
-  const { run } = await setUp(t, neededLevel.retention - 1);
-  const refused = { code: 'FormatLevelTooLow' };
-  await assert.rejects(run('Set-Mailbox', ANNA, { LitigationHoldEnabled: true }), refused);
-  await assert.rejects(run('Set-MailboxDatabase', GROUP, { AgeLimitForJunk: '3' }), refused);
-  await assert.rejects(run('Remove-Mailbox', ANNA, ERASE), refused);
 });

@@ -245,9 +245,3 @@ test('send on behalf: who may grant and see it: a customer only within its domai
   await set({ Type: 'Regular' }, HELP_DESK);
   assert.deepEqual(await listed(), []);
 });
-
-test('send on behalf: below its format level: the right and the copies are refused', async (t) => {
-  const { run } = await startWorld(t, [[ANNA, BO]], 8);
-  for (const parameters of [{ GrantSendOnBehalfTo: [BO] }, { MessageCopyForSentAsEnabled: true }])
-    await assert.rejects(run('Set-Mailbox', { Identity: ANNA, ...parameters }), { code: 'FormatLevelTooLow' });
-});

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { execute } from '../../src/admin/registry.ts';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
-import { HIGHEST_LEVEL, neededLevel } from '../../src/base/format-levels.ts';
 import { MAX_UID, MAX_USER_LIST_ENTRIES } from '../../src/mail/limits.ts';
 import { defaultTransportSettings } from '../../src/settings/transport-settings.ts';
 import type { AuthorCheck } from '../../src/transport/policy/sender-filter.ts';
@@ -27,9 +26,9 @@ interface Mail {
   readonly author?: AuthorCheck;
 }
 
-async function start(t: TestContext, level = HIGHEST_LEVEL) {
+async function start(t: TestContext) {
   for (const undo of withoutCryptography()) t.after(undo);
-  const world = new World(level);
+  const world = new World();
   t.after(() => world.close());
   const tracked: string[] = [];
   const signed: Buffer[] = [];
@@ -193,13 +192,6 @@ test("sender lists: Exchange's parameters: each replaces or changes its own kind
     ['BlockedSenders', 'BlockedDomains', 'BlockedDomainsAndSubdomains', 'AllowedDomains'].map((name) => shown[name]),
     [['c@x.test', 'd@x.test', 'e@x.test'], [], ['*.y.test'], ['z.test']],
   );
-});
-
-test('sender lists and sizes: below their format level: changes are refused', async (t) => {
-  const { run, set } = await start(t, neededLevel.senderLists - 1);
-  assert.deepEqual(await run('Get-SenderFilterEntry', { Mailbox: ANNA }), []);
-  await assert.rejects(set({ Mailbox: ANNA, Block: SENDER }), { code: 'FormatLevelTooLow' });
-  await assert.rejects(run('Set-TransportConfig', { MaxSendSize: '1MB' }), { code: 'FormatLevelTooLow' });
 });
 
 test('receive connectors: only a listed device relays, from our domains, and never a gateway', async (t) => {

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { TOTP } from 'otpauth';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { signInMethods } from '../../src/copy-api/accounts/sign-in-methods.ts';
 import { withoutCryptography } from '../life-cycle/world/front-end.ts';
 import { OPERATOR } from '../life-cycle/world/names.ts';
@@ -11,9 +10,9 @@ import { World } from '../life-cycle/world/world.ts';
 const Identity = 'anna@a.test';
 const provider = { Issuer: 'https://id.a.test', ClientId: 'mail', ClientSecret: 'hidden', Domains: ['A.test'] };
 
-async function start(t: TestContext, formatLevel = neededLevel.signIn) {
+async function start(t: TestContext) {
   for (const undo of withoutCryptography()) t.after(undo);
-  const world = new World(formatLevel);
+  const world = new World();
   t.after(() => world.close());
   await world.start();
   const run = (command: string, parameters = {}, caller = OPERATOR) => world.execute(caller, command, parameters);
@@ -134,7 +133,7 @@ test('Set-OpenIdProvider: a near miss of the issuer: is named, and a provider th
 });
 
 test('Set-OpenIdProvider: a new client ID, and -TrustAddress: come with warnings', async (t) => {
-  const { world, run } = await start(t, neededLevel.trustedAddresses);
+  const { world, run } = await start(t);
   const metadata = { issuer: provider.Issuer, subject_types_supported: ['public'] };
   world.cluster.internet.documents[`${provider.Issuer}/.well-known/openid-configuration`] = metadata;
   const warnings = warningsOf(t, world);
@@ -148,22 +147,11 @@ test('Set-OpenIdProvider: a new client ID, and -TrustAddress: come with warnings
   assert.deepEqual([await set({ TrustAddress: false }), await isTrusted()], ['', false]);
 });
 
-test('-TrustAddress and -DnssecResolvers: need their format level, and a resolver is tried', async (t) => {
+test('-DnssecResolvers: a resolver is tried', async (t) => {
   const { world, run } = await start(t);
   const resolvers = { DnssecResolvers: ['127.0.0.1'] };
-  await run('Set-OpenIdProvider', { ...provider, TrustAddress: false });
-  await assert.rejects(run('Set-OpenIdProvider', { TrustAddress: true }), { code: 'FormatLevelTooLow' });
-  await assert.rejects(run('Set-InternetConfig', resolvers), { code: 'FormatLevelTooLow' });
-  await run('Set-ClusterVersion');
   const warnings = warningsOf(t, world);
   world.cluster.internet.resolverState = 'it does not validate';
   await run('Set-InternetConfig', resolvers);
   assert.match(warnings(), /from this host, it does not validate/);
-});
-
-test('sign-in commands: below their format level: are refused', async (t) => {
-  const { run } = await start(t, neededLevel.signIn - 1);
-  const tooLow = { code: 'FormatLevelTooLow' };
-  await assert.rejects(run('Set-OpenIdProvider', provider), tooLow);
-  await assert.rejects(run('Set-Mailbox', { Identity, RequireSecondFactor: true }), tooLow);
 });

@@ -1,16 +1,13 @@
 /** N19: hosts with different versions of the software; a move of messages is what only the present one can record. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HIGHEST_LEVEL, PREVIOUS_LEVEL } from '../../src/base/format-levels.ts';
 import { formatLevelOf } from '../../src/cluster/register/format-level.ts';
 import { raiseFormatLevel } from '../../src/cluster/register/upgrade.ts';
 import { INBOX } from '../../src/mail/mailbox-name.ts';
-import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
-import { ADDRESS } from '../../src/sim/clients/client.ts';
 import type { SimulatedHost } from '../../src/sim/host/simulated-host.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { earlierSoftware, presentSoftware, type SimulatedSoftware } from '../../src/sim/software-versions.ts';
-
-const LEVEL = presentSoftware.highest;
 
 function level(stage: Stage): number {
   const document = stage.cluster.register.chosen();
@@ -44,6 +41,7 @@ test('N19: a rolling update: mail goes on, nothing new is written before the lev
       const { active, passive, cluster } = stage;
       await stage.deliver(5);
       const folder = await makeFolder(stage);
+      assert.equal(level(stage), PREVIOUS_LEVEL);
       stage.startLoad();
       await restartWith(stage, passive, presentSoftware);
       await stage.well();
@@ -57,48 +55,10 @@ test('N19: a rolling update: mail goes on, nothing new is written before the lev
       assert.equal(await moveOne(stage, folder), false, 'installed is not raised');
       await cluster.administrator.order((document) => raiseFormatLevel(document));
       await stage.well();
-      await stage.becomes('the level is raised', () => level(stage) === LEVEL, 1_000);
+      await stage.becomes('the level is raised', () => level(stage) === HIGHEST_LEVEL, 1_000);
       await stage.stopLoad();
       await stage.sleep(2_000);
       assert.equal(await moveOne(stage, folder), true);
-    },
-    { software: earlierSoftware },
-  );
-});
-
-/**
- * Of every message in the inbox, as the host that serves shows it: whether the fields of its delivery stand before it.
- */
-function haveTraceFields({ cluster }: Stage): readonly boolean[] {
-  const store = cluster.serving?.serving?.store;
-  const mailbox = store?.mailboxByAddress(ADDRESS);
-  const inbox = mailbox && store?.folderByName(mailbox.id, INBOX);
-  assert(store !== undefined && inbox !== undefined, 'somebody serves');
-  const rows = store.messages(inbox.id, 1, inbox.uidNext, inbox.messageCount);
-  return rows.map(({ bodyId }) => behindTraceHeader(store.body(bodyId)) !== undefined);
-}
-
-test('N19: trace fields: mail from before the level rose is shown as ever, later mail with its fields, by whoever serves', async () => {
-  await scenario(
-    async (stage) => {
-      const { active, passive, cluster } = stage;
-      await stage.deliver(2);
-      await restartWith(stage, passive, presentSoftware);
-      await stage.well();
-      await stage.move(passive);
-      await stage.servesOn(passive, 5_000);
-      await stage.deliver(2);
-      await restartWith(stage, active, presentSoftware);
-      await stage.well();
-      await cluster.administrator.order((document) => raiseFormatLevel(document));
-      await stage.becomes('the level is raised', () => level(stage) === LEVEL, 1_000);
-      await stage.sleep(2_000);
-      await stage.deliver(2);
-      const expected = [false, false, false, false, true, true];
-      assert.deepEqual(haveTraceFields(stage), expected);
-      await stage.move(active);
-      await stage.servesOn(active, 5_000);
-      assert.deepEqual(haveTraceFields(stage), expected);
     },
     { software: earlierSoftware },
   );
@@ -127,7 +87,8 @@ test('case 20: a host goes back to a version that does not read the level: it do
     await restartWith(stage, passive, earlierSoftware);
     await stage.becomes('it is refused', () => passive.refusal !== undefined, 3_000);
     assert.equal(passive.refusal?.code, 'FormatLevelUnreadable');
-    assert.match(passive.refusal?.message ?? '', /level \d.*reads 1 to 1\. Install/);
+    const refusal = `level ${HIGHEST_LEVEL}.*reads ${PREVIOUS_LEVEL} to ${PREVIOUS_LEVEL}\\. Install`;
+    assert.match(passive.refusal?.message ?? '', new RegExp(refusal));
     await stage.deliver(5);
     await stage.inSync([active], 5_000);
     // Whoever runs it does as the message says.
@@ -147,7 +108,7 @@ test('N19: the active copy writes what the passive one does not know: it is refu
     const before = passive.view?.durableLsn ?? 0;
     assert.equal(await moveOne(stage, folder), true);
     await stage.inSync([active], 5_000);
-    assert.equal(passive.view?.durableLsn, before, 'nothing of it is in its log');
+    assert.equal(passive.view?.durableLsn, before + 1, 'its log has the id of the command, and not the move');
     assert.match(passive.view?.failedMessage ?? '', /does not know it\. Update this host/);
     await stage.deliver(2);
     await restartWith(stage, passive, presentSoftware);
