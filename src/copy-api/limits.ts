@@ -55,7 +55,7 @@ export const directoryLimits = {
   postmasterWaitMs: 10_000,
   /** A submission for another domain waits this long for a failover. */
   outboundRouteWaitMs: 10_000,
-  /** How often the address list is polled from a copy that does not push its changes. */
+  /** The pause before a failed fetch of the address list is repeated. */
   refreshIntervalMs: 5_000,
   /** For this long, mail for a mailbox that is moving and on no list goes to the storage group that it has left. */
   departedMs: 30_000,

@@ -141,7 +141,7 @@ export const settingsMethods = {
     ...nodesOnly,
     request: v.strictObject({ ...versioned.entries, over: text(200) }),
   }),
-  /** Copies the settings into a new storage group (service/handlers/copy-sending-settings.ts). */
+  /** For service/handlers/copy-sending-settings.ts. */
   sendingSettings: defineMethod('sending-settings', { ...byNodes, response: stored }),
   adoptSendingSettings: defineMethod('adopt-sending-settings', { ...byNodes, request: stored }),
 };
