@@ -156,7 +156,7 @@ export class JmapClients implements Checker {
     return present(this.#cluster.serving?.serving, 'A healthy cluster serves');
   }
 
-  /** Repeats a request under one idempotency key until it gets a response. */
+  /** Repeats a request under one idempotency key until it gets a response. Problem('FormatLevelTooLow') */
   #callAs(address: string): Call {
     return async (name, args) => {
       const user = present(this.#users.get(address), 'The mailbox was created');
@@ -167,7 +167,8 @@ export class JmapClients implements Checker {
         try {
           return (await this.#front.request(caller, body)).methodResponses[0]?.[1];
         } catch (error) {
-          if (!isProblem(error) || !error.temporary || error.code === 'Internal') throw error;
+          if (!isProblem(error) || !error.temporary || ['Internal', 'FormatLevelTooLow'].includes(error.code))
+            throw error;
           await this.#cluster.sleep(RETRY_MS * this.#slowness);
         }
       }

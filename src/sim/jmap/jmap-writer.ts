@@ -1,5 +1,6 @@
 /** Creates, tags, moves and destroys emails, one at a time, and knows what each acknowledged write must have left. */
 import { isDeepStrictEqual } from 'node:util';
+import { isProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { expectedRecords, type ListedFolder } from '../../jmap/testing/expected-records.ts';
 import { type Call, succeeded } from '../../jmap/testing/follower.ts';
@@ -42,7 +43,17 @@ export class JmapWriter {
     if (ids.length === 0 || choice < 2) return void (await this.create());
     const id = oneOf(this.#random, ids);
     if (choice < 5) await this.change(id, { keywords: this.#anyKeywords() });
-    else await this.change(id, choice < 7 ? { mailboxIds: await this.#anyFolder() } : null);
+    else if (choice < 7) await this.#move(id);
+    else await this.change(id, null);
+  }
+
+  /** Moves are refused until an upgrade is finished (software-versions.ts). The writer then gives up the email. */
+  async #move(id: string): Promise<void> {
+    try {
+      await this.change(id, { mailboxIds: await this.#anyFolder() });
+    } catch (error) {
+      if (!isProblem(error, 'FormatLevelTooLow')) throw error;
+    }
   }
 
   /** Each email has a different size, which identifies it even if a second attempt gave it another date and id. */

@@ -41,7 +41,7 @@ export const likelySeeds: Readonly<Record<string, number>> = {
   'verified from the start': 2,
   'logs not compared': 2,
   'no gap when unverified': 18,
-  'fork not looked for': 14,
+  'fork not looked for': 17,
   'deduplication in memory': 9,
   'command done again': 141,
   'new kinds written at once': 5,
