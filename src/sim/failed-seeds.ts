@@ -39,10 +39,14 @@ const failedWithSlowHosts: readonly number[] = [
 ];
 
 const failedWithoutMaintenance = [...failedWithoutSlowHosts, ...failedWithSlowHosts];
-/** Seeds that failed with node maintenance. Those above run without it, so a new seed belongs here. */
+/** Seeds that failed with node maintenance. Those above run without it. */
 const failedWithMaintenance: readonly number[] = [1_004_053];
 
-export const everyFailedSeed: readonly number[] = [...failedWithoutMaintenance, ...failedWithMaintenance];
+const failedWithoutWorldUpdates = [...failedWithoutMaintenance, ...failedWithMaintenance];
+/** Seeds whose fixed world may have an upgrade. Those above have none there, so a new seed belongs here. */
+const failedWithWorldUpdates: readonly number[] = [];
+
+export const everyFailedSeed: readonly number[] = [...failedWithoutWorldUpdates, ...failedWithWorldUpdates];
 
 export function hasFailedWithoutKeeper(seed: number): boolean {
   return failedWithoutKeeper.includes(seed);
@@ -54,4 +58,8 @@ export function hasFailedWithoutSlowHosts(seed: number): boolean {
 
 export function hasFailedWithoutMaintenance(seed: number): boolean {
   return failedWithoutMaintenance.includes(seed);
+}
+
+export function hasFailedWithoutWorldUpdates(seed: number): boolean {
+  return failedWithoutWorldUpdates.includes(seed);
 }

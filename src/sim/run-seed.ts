@@ -45,7 +45,7 @@ import {
   type TruncationPlan,
   withLongAbsences,
 } from './faults/plan-truncation.ts';
-import { isOfVersions, planUpdate } from './faults/plan-update.ts';
+import { allowsUpdate, isOfVersions, planUpdate } from './faults/plan-update.ts';
 import { liveSlowly } from './faults/slow-hosts.ts';
 import { voteFaults } from './faults/vote-faults.ts';
 import { JmapClients } from './jmap/jmap-clients.ts';
@@ -104,7 +104,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   const register = bug?.register ?? options.register ?? (bug === undefined ? drawRegister(seed, world) : 'votes');
   const isSlow = world?.hasSlowHosts === true;
   const life = planLife(seed, world, register);
-  const update = world === undefined ? planUpdate(seed, life.pace.durationMs) : [];
+  const update = bug === undefined && allowsUpdate(seed, world) ? planUpdate(seed, life.pace.durationMs) : [];
   const isUpdate = update.length > 0 || world?.faults?.some(isOfVersions) === true;
   const planned = {
     ...planCluster(seed),

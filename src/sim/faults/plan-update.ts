@@ -1,6 +1,8 @@
 /** Decides when the faults of a rolling update (version-faults.ts) occur. */
 
 import { type Random, SeededRandom } from '../../base/random.ts';
+import { hasFailedWithoutWorldUpdates } from '../failed-seeds.ts';
+import type { SeedWorld } from '../seed-profile.ts';
 import type { FaultKind, PlannedFault } from './nemesis.ts';
 import { versionFaults } from './version-faults.ts';
 
@@ -11,6 +13,11 @@ const LONGEST_MS = 5_000;
 
 export function isOfVersions(kind: FaultKind): boolean {
   return Object.hasOwn(versionFaults, kind);
+}
+
+/** An upgrade kills hosts, so a fixed world has one only if its own faults do that too. */
+export function allowsUpdate(seed: number, world: SeedWorld | undefined): boolean {
+  return world === undefined || (world.faults?.includes('kill') === true && !hasFailedWithoutWorldUpdates(seed));
 }
 
 /** Empty for most runs. */
