@@ -11,7 +11,6 @@ import { SeededRandom } from '../base/random.ts';
 import type { Network } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
 import { RestartPause } from '../cluster/decisions/restart-pause.ts';
-import { formatRange } from '../cluster/register/format-level.ts';
 import { CopyFinder } from '../copy-api/client/copy-finder.ts';
 import type { ChannelPace } from '../copy-api/limits.ts';
 import type { DirectoryCache } from '../directory/recipients.ts';
@@ -163,7 +162,6 @@ export class SimulatedHub {
       directoryCache: this.#directoryCache(process),
       openFile: () => Promise.reject(new Error('No mail leaves a simulated hub, and none comes by a socket')),
       limits: { largeMessageBytes: LARGE_MESSAGE_BYTES, ...QUEUE_PIECES, ...this.#options.limits },
-      formatLevel: () => formatRange.highest,
       ...(others && { hubs: { host: this.name, others, network: port, gate: () => undefined } }),
       clock,
       random: this.#derivedRandom(),
