@@ -49,7 +49,6 @@ export async function changeHaltedCopy<T>(
     return lsn;
   };
   try {
-    await store.migrate();
     const result = await change(store, commit);
     // An active copy would do this in the background, during the measurement.
     await store.messageIdentities.catchUp();

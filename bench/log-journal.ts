@@ -1,10 +1,7 @@
-/** A store's journal on a single log without other copies: a record is committed once it is durable here. */
-import { HIGHEST_LEVEL } from '../src/base/format-levels.ts';
 import type { TransactionLog } from '../src/log/transaction-log.ts';
 import type { Journal } from '../src/store/database/journal.ts';
 
 export class LogJournal implements Journal {
-  readonly formatLevel = HIGHEST_LEVEL;
   readonly #log: TransactionLog;
 
   constructor(log: TransactionLog) {

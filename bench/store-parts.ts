@@ -13,7 +13,8 @@ import { Database } from '../src/store/database/database.ts';
 import { encodeFact } from '../src/store/facts.ts';
 import type { ContentIndex } from '../src/store/index/content-index.ts';
 import { Replayer } from '../src/store/replay.ts';
-import { StorageGroup } from '../src/store/storage-group.ts';
+import type { StorageGroup } from '../src/store/storage-group.ts';
+import { mountStore } from '../src/store/testing/mount-store.ts';
 import { LogJournal } from './log-journal.ts';
 
 const EPOCH = 1;
@@ -69,13 +70,11 @@ export async function newStore(root: string, log: TransactionLog): Promise<{ par
   const lsn = journal.startEpoch(EPOCH, kind, payload);
   const parts = openParts(root, log);
   new Replayer(parts).apply({ lsn, kind, payload });
-  const store = storeOf(parts, log);
-  await store.migrate();
-  return { parts, store };
+  return { parts, store: storeOf(parts, log) };
 }
 
 export function storeOf(parts: Parts, log: TransactionLog, contentIndex?: ContentIndex): StorageGroup {
-  return new StorageGroup({
+  return mountStore({
     ...parts,
     journal: new LogJournal(log),
     clock: machineClock,

@@ -2,14 +2,18 @@
  * Writes the first record of an epoch (C6). It names the end of the previous epoch, so that copies can find where their
  * logs diverge, and leaves a gap of UIDs if records may be missing. A gap does not protect the UIDs of local records
  * that a missed epoch continued without, so those records are quarantined first (C14).
+ *
+ * The missing migrations follow that record, so a copy that serves has the whole schema of its format level.
  */
 import type { Clock } from '../base/clock.ts';
-import { neededLevel } from '../base/format-levels.ts';
 import { epochOf } from '../base/lsn.ts';
 import type { ActivationGrant } from '../cluster/copy-control.ts';
 import { gapSteps } from '../cluster/register/failover/uid-gaps.ts';
 import type { LossyFailover } from '../cluster/register/register-document.ts';
-import { encodeFact } from '../store/facts.ts';
+import type { Database } from '../store/database/database.ts';
+import { planMigrations } from '../store/database/migrations.ts';
+import { SCHEMA_VERSION } from '../store/database/schema.ts';
+import { encodeFact, type Fact } from '../store/facts.ts';
 import { planChecks } from '../store/meeting-checks/meeting-checks.ts';
 import { Queries } from '../store/queries.ts';
 import { planAfterDataLoss } from '../store/submissions/submissions.ts';
@@ -80,8 +84,15 @@ type Beginning = Omit<EpochStart, 'log'> &
 /** Resolves when its first records are durable and applied. Problem('CannotActivate') */
 async function beginEpoch(files: CopyFiles, start: Beginning): Promise<LogWriter | undefined> {
   const { kind, payload } = epochStart({ ...start, log: files.log });
+  // A new storage group, and one that starts empty after a partial restore, has no database yet.
+  const database = files.appliedLsn === 0 ? undefined : files.openStore.database;
+  const following = [
+    ...planMigrations(database?.schemaVersion ?? SCHEMA_VERSION, start.formatLevel),
+    ...(database === undefined ? [] : planDataLoss(database, start)),
+  ].map((fact) => encodeFact(fact));
+  // Nothing may be awaited between the epoch's first record and the others: a later activation no longer sees the loss.
   files.startEpoch(start.epoch, kind, payload);
-  recordDataLoss(files, start);
+  for (const record of following) files.log.append(record.kind, record.payload);
   let writer: LogWriter | undefined;
   try {
     writer = await continueLog(start, { ...start, files });
@@ -100,23 +111,17 @@ async function beginEpoch(files: CopyFiles, start: Beginning): Promise<LogWriter
   return writer;
 }
 
-/** Nothing may be awaited between the epoch's first record and these: a later activation no longer sees the loss. */
-function recordDataLoss(files: CopyFiles, { isRestored, loss, clock, formatLevel }: Beginning): void {
-  if (!isRestored && loss === null) return;
-  // After a partial restore, a storage group can start empty, with no database yet.
-  if (files.appliedLsn === 0) return;
+/** The database of an old backup may lack tables, which read as empty. The facts are applied after its migrations. */
+function planDataLoss(database: Database, { isRestored, loss, clock }: Beginning): Fact[] {
+  if (!isRestored && loss === null) return [];
   // A restored cluster and a standby start with a loss that an administrator has accepted.
   const isSetBack = isRestored || loss?.cause === 'administrator';
-  const queries = new Queries(files.openStore.database);
-  const facts = [
-    ...planAfterDataLoss(queries, isSetBack, clock.wallMs()),
-    ...planChecks({ queries, formatLevel }, [{ kind: 'loss' }]),
-  ];
-  for (const { kind, payload } of facts.map((fact) => encodeFact(fact))) files.log.append(kind, payload);
+  const queries = new Queries(database);
+  return [...planAfterDataLoss(queries, isSetBack, clock.wallMs()), ...planChecks({ queries }, [{ kind: 'loss' }])];
 }
 
 export function epochStart(start: EpochStart): { kind: number; payload: Buffer } {
-  const { epoch, loss, log, host, incarnation, clock, formatLevel } = start;
+  const { epoch, loss, log, host, incarnation, clock } = start;
   const unverifiedSteps = start.isUnverified === true ? 1 : 0;
   const steps = loss === null ? unverifiedSteps : gapSteps(loss, epoch, epochOf(log.endLsn));
   return encodeFact({
@@ -128,6 +133,6 @@ export function epochStart(start: EpochStart): { kind: number; payload: Buffer }
     incarnation,
     timeMs: clock.wallMs(),
     uidJump: steps * UIDS_PER_STEP,
-    ...(steps > 0 && formatLevel >= neededLevel.validityGaps && { validityJump: steps * VALIDITIES_PER_STEP }),
+    ...(steps > 0 && { validityJump: steps * VALIDITIES_PER_STEP }),
   });
 }

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { makeLsn } from '../base/lsn.ts';
 import { isProblem } from '../base/problem.ts';
 import { Packs } from './bodies/packs.ts';
 import { Database } from './database/database.ts';
+import { MIGRATIONS } from './database/migrations.ts';
 import { decodeFact, encodeFact } from './facts.ts';
 import { Queries } from './queries.ts';
 import { Replayer } from './replay.ts';
@@ -36,11 +38,14 @@ async function storedByFirstRelease(addresses: readonly string[]): Promise<Queri
   for (const index of addresses.keys()) await makeMailbox(store, `${index}@example.test`);
   const database = new Database({ path: ':memory:', signature: SIGNATURE });
   const replayer = new Replayer({ database, packs: new Packs(new MemoryPacks(), 4_096) });
-  for (const [index, { lsn, kind, payload }] of journal.records.entries()) {
+  for (const [index, { kind, payload }] of journal.records.slice(MIGRATIONS.length).entries()) {
     const fact = decodeFact(kind, payload);
     const address = addresses[index] ?? '';
     assert.equal(fact.type, 'MailboxCreated');
-    replayer.apply({ lsn, ...encodeFact({ ...fact, address, addressKey: address } as typeof fact) });
+    replayer.apply({
+      lsn: makeLsn(1, index + 1),
+      ...encodeFact({ ...fact, address, addressKey: address } as typeof fact),
+    });
   }
   return new Queries(database);
 }

@@ -9,7 +9,6 @@
 import { assert } from '../base/assert.ts';
 import { runToEnd } from '../base/async/turns.ts';
 import { discard, discardOutput } from '../base/discard.ts';
-import { neededLevel } from '../base/format-levels.ts';
 import { messageOf, type Problem, temporaryProblem } from '../base/problem.ts';
 import { Applier } from './apply.ts';
 import { type CarriedMessage, carriedMessages, withBytes } from './bodies/carried-messages.ts';
@@ -18,9 +17,8 @@ import type { Packs } from './bodies/packs.ts';
 import { type Checkpoint, commitStore } from './commit.ts';
 import type { Database } from './database/database.ts';
 import type { Journal } from './database/journal.ts';
-import { planMigrations, SCHEMA_VERSION_WITH_FRAMES } from './database/migrations.ts';
 import type { DeliveryTarget } from './delivery/delivery-facts.ts';
-import { type EncodedFact, encodeFact, type Fact, formatLevelOfFact } from './facts.ts';
+import { type EncodedFact, encodeFact, type Fact } from './facts.ts';
 import type { FolderEvent } from './mail-types.ts';
 import type { Queries } from './queries.ts';
 
@@ -53,16 +51,6 @@ export class ChangeRecorder {
     this.#applier = new Applier(options.database, options.packs, options.queries);
   }
 
-  get formatLevel(): number {
-    return this.#options.journal.formatLevel ?? 1;
-  }
-
-  /** The schema alone is not enough: a backup can be restored into a cluster of a lower format level. */
-  get writesFrames(): boolean {
-    const { schemaVersion } = this.#options.database;
-    return this.formatLevel >= neededLevel.compression && schemaVersion >= SCHEMA_VERSION_WITH_FRAMES;
-  }
-
   /** Like `Journal.committed`, but rejects after `stop`. */
   committed(lsn: number): Promise<void> {
     return this.#stopped === undefined ? this.#options.journal.committed(lsn) : Promise.reject(this.#stopped);
@@ -86,10 +74,9 @@ export class ChangeRecorder {
   }
 
   /** Records all facts, or none if the journal does not admit them now. Returns the LSN of the last one. */
-  record(wanted: readonly Fact[], prepared?: PreparedFrames): number {
+  record(facts: readonly Fact[], prepared?: PreparedFrames): number {
     assert(this.#gate === undefined, 'No change while the database commits');
     const { database, journal, queries, onEvents, onRecorded } = this.#options;
-    const facts = this.#withMigrations(wanted);
     const encoded = facts.map((fact) => this.#encode(fact, prepared));
     const payloadBytes = encoded.reduce((total, { payload }) => total + payload.length, 0);
     const kinds = encoded.map(({ kind }) => kind);
@@ -140,14 +127,6 @@ export class ChangeRecorder {
     }
   }
 
-  /** A fact needs the tables of its format level, even if the journal has not admitted `StorageGroup.migrate` yet. */
-  #withMigrations(facts: readonly Fact[]): readonly Fact[] {
-    const levelOf = (fact: Fact) => (fact.type === 'SchemaMigrated' ? this.formatLevel : formatLevelOfFact(fact));
-    const level = facts.reduce((max, fact) => Math.max(max, levelOf(fact)), 1);
-    const steps = planMigrations(this.#options.database.schemaVersion, level);
-    return steps.length === 0 ? facts : [...steps, ...facts.filter(({ type }) => type !== 'SchemaMigrated')];
-  }
-
   /** Compresses the fact's messages. This is the only time: log, replication and packs carry the result. */
   #encode(fact: Fact, prepared: PreparedFrames | undefined): EncodedFact {
     const made: Buffer[] = [];
@@ -157,7 +136,7 @@ export class ChangeRecorder {
       if (!prepared?.has(bytes)) made.push(framed);
       return framed;
     };
-    const stored = this.writesFrames ? withBytes(fact, toStored) : fact;
+    const stored = withBytes(fact, toStored);
     const encoded = encodeFact(stored, capacityFor(stored));
     for (const framed of made) discardOutput(framed);
     return encoded;

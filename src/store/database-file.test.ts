@@ -1,4 +1,5 @@
 /** What only a database in a file can show: reopening, second connections, snapshots, the write-ahead file. */
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,9 +11,9 @@ import { Packs } from './bodies/packs.ts';
 import { Database, openReader } from './database/database.ts';
 import { digestApplied, digestOf } from './digest.ts';
 import { takeSnapshot } from './snapshot.ts';
-import { StorageGroup } from './storage-group.ts';
 import { MemoryJournal } from './testing/memory-journal.ts';
 import { MemoryPacks } from './testing/memory-packs.ts';
+import { mountStore } from './testing/mount-store.ts';
 import { makeMailbox, newMessage, SIGNATURE, TestClock } from './testing/store-world.ts';
 
 async function withFile(use: (path: string) => Promise<void>): Promise<void> {
@@ -28,7 +29,7 @@ function open(path: string) {
   const database = new Database({ path, signature: SIGNATURE });
   const packs = new Packs(new MemoryPacks());
   const journal = new MemoryJournal();
-  const store = new StorageGroup({ database, packs, journal, clock: new TestClock(), random: new SeededRandom(1) });
+  const store = mountStore({ database, packs, journal, clock: new TestClock(), random: new SeededRandom(1) });
   return { database, packs, journal, store };
 }
 

@@ -10,7 +10,7 @@
 import { present } from '../base/assert.ts';
 import * as b from '../base/binary.ts';
 import { ByteWriter } from '../base/bytes.ts';
-import { FIRST_LEVEL, neededLevel } from '../base/format-levels.ts';
+import { FIRST_LEVEL } from '../base/format-levels.ts';
 import { isProblem, Problem } from '../base/problem.ts';
 import { framedPiece, pieceKinds } from './bodies/piece-facts.ts';
 import { collectionKinds } from './collections/collection-facts.ts';
@@ -66,7 +66,7 @@ const kinds = {
   },
   CredentialSet: { kind: 3, fields: { mailboxId: id, credential: optionalString } },
   /** Applies a migration of database/migrations.ts. */
-  SchemaMigrated: { kind: 90, level: neededLevel.migrations, fields: { version: b.varint } },
+  SchemaMigrated: { kind: 90, fields: { version: b.varint } },
   MessageDelivered: deliveredWithoutHeads,
   MessagesAppended: appendedWithoutCommand,
   ...messageKinds,
@@ -90,7 +90,6 @@ const kinds = {
 
 const epochWithValidityGap = {
   kind: 130,
-  level: neededLevel.validityGaps,
   /** `validityJump`: new folders get a UIDVALIDITY this far above both the last one and the current time. */
   fields: { ...kinds.EpochStarted.fields, validityJump: b.u32 },
 };
@@ -113,7 +112,7 @@ export type Fact =
 export type FactType = Fact['type'];
 export type FactOf<T extends FactType> = Extract<Fact, { type: T }>;
 
-/** Five facts have additional kinds, which higher format levels write. */
+/** Five facts have additional kinds, which carry more fields. */
 const furtherKinds: readonly (readonly [string, Kind])[] = [
   ['MessageDelivered', deliveredWithHeads],
   ['MessageDelivered', deliveredWithFlags],
@@ -134,10 +133,6 @@ export type AccessFact = FactsOf<typeof accessKinds>;
 
 export function formatLevelOfKind(kind: number): number | undefined {
   return kindsByNumber.get(kind)?.level;
-}
-
-export function formatLevelOfFact(fact: Fact): number {
-  return kindOf(fact).level ?? FIRST_LEVEL;
 }
 
 export interface EncodedFact {

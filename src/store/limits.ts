@@ -107,9 +107,6 @@ export const REMOVED_MAILBOX_RETENTION_MS = 30 * DAY_MS;
 export const MAX_DELIVERY_INBOXES = 11_000;
 /** Members of a group, including those of nested groups. */
 export const MAX_GROUP_RECIPIENTS = 10_000;
-/** The two limits above, as they apply below neededLevel.largeGroups. */
-export const EARLIER_DELIVERY_INBOXES = 2_000;
-export const EARLIER_GROUP_RECIPIENTS = 1_000;
 
 /** A claim of an address (recipients/address-claims.ts) that nobody releases ends after this time. */
 export const ADDRESS_CLAIM_MS = 2 * MINUTE_MS;
@@ -218,17 +215,6 @@ export const MAX_VOCABULARY_WORDS = 2 ** 24;
 export const INDEX_LOOKUP = { messages: 512, recordBytes: 8 * KIB };
 /** Combinations of a message's words that are tested for two adjacent words of a phrase. Of more, one would pass. */
 export const MAX_TESTED_PAIRS = 512;
-/**
- * An index of an older version is asked about folders from `minMessages` on, and for a text that at most `maxWords`
- * words contain, with `wordsPerMatch` in one query to FTS5. Otherwise messages are read.
- */
-export const OLDER_INDEX = { minMessages: 100, maxWords: 20_000, wordsPerMatch: 256 };
-/**
- * While an index of version 1 or 2 is replaced, messages that it finds nothing in are read all the same, up to so
- * many for one SEARCH: some tenths of a second on a machine at rest. In a larger folder the search is as quick, and
- * finds as much, as before the upgrade.
- */
-export const MAX_UNLIKELY_READ = 2_000;
 /** Texts of one SEARCH that the index is asked about. */
 export const MAX_TEXT_QUERIES = 64;
 

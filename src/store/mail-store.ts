@@ -62,13 +62,8 @@ export type { Delivery, DeliveryResult };
 
 export interface MailStore {
   settled(mailboxId?: number): Promise<void>;
-  /**
-   * The LSN of the last change, to be saved for `IdempotencyKey.saidSinceLsn`. Undefined while the format level is too
-   * low to record commands.
-   */
-  readonly commandsRecordedAt: number | undefined;
-  /** The cluster's format level (base/format-levels.ts). Features that need a higher one are not offered. */
-  readonly formatLevel: number;
+  /** The LSN of the last change, to be saved for `IdempotencyKey.saidSinceLsn`. */
+  readonly commandsRecordedAt: number;
   /** The recorded response, if the command has already been executed. Problem('CommandForgotten') */
   responseTo(once: IdempotencyKey): CommandResponse | undefined;
   readonly deletedItems: DeletedItems;
@@ -78,7 +73,7 @@ export interface MailStore {
   readonly data: MailboxData;
   readonly scripts: Scripts;
   readonly recentMarks: Pick<RecentMarks, 'begin' | 'untoldFrom' | 'note'>;
-  readonly messageIdentities: Pick<MessageIdentities, 'isOffered' | 'of'>;
+  readonly messageIdentities: Pick<MessageIdentities, 'of'>;
   readonly emailIndex: EmailIndex;
   /** The UIDs and POP3 ids of mail that was imported from another server. */
   readonly imported: ImportedMail;
@@ -136,8 +131,8 @@ export interface MailStore {
    */
   renameFolder(mailboxId: number, from: string, to: string, once?: IdempotencyKey): Promise<void>;
   /**
-   * The folder's messages become deleted items, and its subfolders stay. Problem('FolderNotFound'), 'FolderNameInvalid'
-   * for INBOX, and 'FolderNotEmpty' if it has subfolders and the format level is too low.
+   * The folder's messages become deleted items, and its subfolders stay. Problem('FolderNotFound'), and
+   * 'FolderNameInvalid' for INBOX.
    */
   deleteFolder(mailboxId: number, name: string, once?: IdempotencyKey): Promise<void>;
   /** Problem('FolderNotFound' | 'SpecialUseTaken') */
@@ -218,7 +213,7 @@ export interface DeletedItems {
   ): Promise<number>;
   /**
    * Records the time served since the last call or the start of the epoch. Only this ages deleted items
-   * (passed-time.ts). Problem('FormatLevelTooLow')
+   * (passed-time.ts).
    */
   timePassed(passedMs: number): Promise<void>;
   /** The sum of the time recorded by `timePassed`. */

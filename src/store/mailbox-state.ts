@@ -108,9 +108,9 @@ export const DELEGATE_RIGHTS = 'lrswipkxte';
 export interface MailboxSettings {
   /** The settings of settings/mailbox-settings.ts that have been set. */
   of(mailboxId: number): Partial<ValuesOf<typeof mailboxSettings> & ProtocolSettings & InternalSettings>;
-  /** Problem('MailboxNotFound' | 'FormatLevelTooLow') */
+  /** Problem('MailboxNotFound') */
   set(mailboxId: number, change: ChangeOf<typeof mailboxSettings> & InternalChange): Promise<void>;
-  /** Problem('MailboxNotFound' | 'FormatLevelTooLow' | 'TooManyEntries') */
+  /** Problem('MailboxNotFound' | 'TooManyEntries') */
   editSenderLists(mailboxId: number, edits: readonly ListEdit[]): Promise<void>;
   /** The limits as they were set. Mailbox 0 has the storage group's defaults. */
   limits(mailboxId: number): MailboxLimits;
@@ -122,7 +122,7 @@ export interface MailboxSettings {
   usedBytes(mailboxId: number): number;
   /** The granted rights. The owner has all rights and is not listed. */
   rights(folderId: number): readonly FolderRights[];
-  /** These are not included in `rights`. There are none below format level 8. */
+  /** These are not included in `rights`. */
   inactiveRights(folderId: number): readonly InactiveRights[];
   /** Removes an entry of `inactiveRights`. */
   removeRights(folderId: number, guid: string): Promise<void>;

@@ -12,6 +12,4 @@ export interface PlanContext {
   readonly plain: PlainMailboxes;
   readonly tally: Readonly<Tally>;
   readonly wallMs: number;
-  /** The cluster's format level (record-formats.ts). */
-  readonly formatLevel: number;
 }

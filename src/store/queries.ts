@@ -15,7 +15,6 @@ import { ObjectRows } from './collections/object-rows.ts';
 import { RemovedNames } from './collections/removed-names.ts';
 import type { Database, Prepared, Tally } from './database/database.ts';
 import { FOLDER_COUNT, FOLDER_UID_TOTAL, folderOf, messageOf } from './database/mail-rows.ts';
-import { SCHEMA_VERSION_WITH_RECIPIENT_GUIDS } from './database/migrations.ts';
 import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
 import { SCHEMA_VERSION } from './database/schema.ts';
 import { PurgeRows } from './discovery/purge-rows.ts';
@@ -187,11 +186,6 @@ export class Queries {
   mailboxByGuid(guid: string): { readonly mailbox: Mailbox; readonly isRemoved: boolean } | undefined {
     const row = this.#rows.get('mailbox', this.#sql.mailboxByGuid, guid);
     return row === undefined ? undefined : { mailbox: mailboxOf(row), isRemoved: isRemoved(row) };
-  }
-
-  /** Whether recipients elsewhere are stored by GUID (mail/transit/recipient-reference.ts). */
-  get hasRecipientGuids(): boolean {
-    return this.#database.schemaVersion >= SCHEMA_VERSION_WITH_RECIPIENT_GUIDS;
   }
 
   mailboxEvenIfRemoved(id: number): Mailbox | undefined {

@@ -15,7 +15,6 @@ import type { FlagChange } from './mail-types.ts';
 import { ALL_MAILBOXES, ALL_RIGHTS, ANYONE, SHARED } from './mailbox-state.ts';
 import { checkSums } from './maintenance/check-sums.ts';
 import { Replayer } from './replay.ts';
-import { MemoryJournal } from './testing/memory-journal.ts';
 import { StoreModel } from './testing/store-model.ts';
 import {
   makeMailbox,
@@ -40,20 +39,16 @@ class Session {
   retentionMs: number | null = null;
   folderIds: number[] = [];
   #deliveries = 0;
-  /** Before every message that is delivered. */
-  readonly #head: string;
   readonly #rights = new Map<number, Map<number, string>>();
   readonly #annotations = new Map<string, Map<string, string>>();
 
-  constructor(seed: number, formatLevel: number) {
+  constructor(seed: number) {
     this.random = new SeededRandom(seed);
-    // From the last level on, most messages come in pieces.
+    // Most messages come in pieces.
     this.world = makeWorld({
       seed,
-      journal: new MemoryJournal({ formatLevel }),
       pieceSizes: { wholeBytes: 200, pieceBytes: 64, underWayBytes: 512 },
     });
-    this.#head = formatLevel > 1 ? HEAD : '';
     this.model.nowMs = this.world.clock.nowMs;
   }
 
@@ -104,7 +99,7 @@ class Session {
     const [result] = await this.world.store.deliver(newDelivery(id, ['ada@example.test']));
     assert.equal(result?.outcome, isAgain ? 'duplicate' : 'delivered');
     const inbox = present(this.world.store.folderByName(this.mailboxId, 'INBOX'), 'an inbox');
-    const bytes = `${this.#head}${messageBytes(`delivery ${id}`).toString()}`;
+    const bytes = `${HEAD}${messageBytes(`delivery ${id}`).toString()}`;
     if (!isAgain) this.model.folder(inbox.id).add({ bytes, flags: 0, keywords: [] });
   }
 
@@ -252,9 +247,8 @@ class Session {
 }
 
 for (let seed = 1; seed <= sampled(9); seed++) {
-  const formatLevel = [1, 2, 4][seed % 3] ?? 1;
-  test(`store: random changes, seed ${seed}, format level ${formatLevel}: equal the model, a rebuild, and a crash with replay`, async () => {
-    const session = new Session(seed, formatLevel);
+  test(`store: random changes, seed ${seed}: equal the model, a rebuild, and a crash with replay`, async () => {
+    const session = new Session(seed);
     await session.start();
     for (let step = 0; step < STEPS; step++) {
       await session.step();

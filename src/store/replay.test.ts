@@ -16,7 +16,9 @@ import { takeImage } from './snapshot.ts';
 import { StorageGroup } from './storage-group.ts';
 import { MemoryJournal } from './testing/memory-journal.ts';
 import { MemoryPacks } from './testing/memory-packs.ts';
+import { UNCOMPRESSED } from './testing/mount-store.ts';
 import {
+  assertBodiesReadable,
   makeMailbox,
   makeWorld,
   newDelivery,
@@ -82,7 +84,7 @@ test('replay: a crash at any record, with a commit at any other before: the rest
     assert.equal(again.appliedLsn, records[commitAt]?.lsn);
     for (const item of records) again.apply(item);
     assert.deepEqual(digestApplied(database), expected);
-    assertBodiesReadable(database, packs);
+    assertBodiesReadable({ database, packs });
   }
 });
 
@@ -193,7 +195,7 @@ test('takeover: a passive copy becomes active with what it applied, the old acti
   assert.equal(follower.appliedLsn, present(shared.at(-1), 'a record').lsn);
   for (const item of journal2.records) follower.apply(item);
   assert.deepEqual(digestApplied(old.database), digestApplied(copy.database));
-  assertBodiesReadable(old.database, old.packs);
+  assertBodiesReadable(old);
 });
 
 test('takeover with a loss: a folder that is made again: never gets the UIDVALIDITY of the lost one', async () => {
@@ -228,11 +230,11 @@ test('seeding: an image and the packs as they were at the commit: the log from t
   assert.equal(replayer.appliedLsn, snapshot.lsn);
   for (const item of world.journal.records) replayer.apply(item);
   assert.deepEqual(digestApplied(database), digestApplied(world.database));
-  assertBodiesReadable(database, packs);
+  assertBodiesReadable({ database, packs });
 });
 
 test('packs: one that nobody refers to any more: goes after a complete checkpoint, and only then', async () => {
-  const world = makeWorld();
+  const world = makeWorld({ pieceSizes: UNCOMPRESSED });
   const { store, device } = world;
   const { mailbox, inbox } = await makeMailbox(store, 'ada@example.test');
   await store.settings.setLimits(mailbox.id, { retentionMs: 0 });
@@ -245,19 +247,5 @@ test('packs: one that nobody refers to any more: goes after a complete checkpoin
   assert.deepEqual(packs(), [1, 2, 3, 4]);
   await store.commitDatabase(async () => true);
   assert.deepEqual(packs(), [3, 4]);
-  assertBodiesReadable(world.database, world.packs);
+  assertBodiesReadable(world);
 });
-
-function assertBodiesReadable(database: Database, packs: Packs): void {
-  const rows = database.connection.prepare('SELECT id, pack, position, size_bytes, crc32 FROM body').all();
-  for (const row of rows) {
-    const place = {
-      bodyId: Number(row['id']),
-      pack: Number(row['pack']),
-      position: Number(row['position']),
-      sizeBytes: Number(row['size_bytes']),
-      crc32: Number(row['crc32']),
-    };
-    assert.equal(packs.read(place).length, place.sizeBytes);
-  }
-}

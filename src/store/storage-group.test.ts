@@ -5,11 +5,21 @@ import { SeededRandom } from '../base/random.ts';
 import { DAY_MS } from '../base/units.ts';
 import { FLAG_DELETED, FLAG_FLAGGED, FLAG_SEEN } from '../mail/flags.ts';
 import { UidSet } from '../mail/uid-set.ts';
+import { MIGRATIONS } from './database/migrations.ts';
 import { digestApplied } from './digest.ts';
 import type { FolderEvent } from './mail-types.ts';
-import { StorageGroup } from './storage-group.ts';
 import { MemoryJournal } from './testing/memory-journal.ts';
-import { makeMailbox, makeWorld, messageBytes, newDelivery, newMessage, rebuild } from './testing/store-world.ts';
+import { mountStore } from './testing/mount-store.ts';
+import { asFirstRelease, asOldData } from './testing/old-data.ts';
+import {
+  makeMailbox,
+  makeWorld,
+  messageBytes,
+  newDelivery,
+  newMessage,
+  rebuild,
+  shownTo,
+} from './testing/store-world.ts';
 
 const problem = (code: string) => (error: unknown) => isProblem(error, code);
 const seen = { operation: 'add', flags: FLAG_SEEN, keywords: [] } as const;
@@ -31,7 +41,7 @@ test('storage group: a new mailbox: has its folders, subscribed, in one record',
     ],
   );
   assert.equal(new Set(folders.map(({ uidValidity }) => uidValidity)).size, folders.length);
-  assert.equal(journal.records.length, 1);
+  assert.equal(journal.records.length, MIGRATIONS.length + 1);
   assert.deepEqual(store.mailboxByAddress('ada@example.test'), mailbox);
   assert.equal(store.mailboxByAddress('bob@example.test'), undefined);
   assert.match(mailbox.guid, /^[0-9a-f]{32}$/);
@@ -63,12 +73,13 @@ test('delivery: two recipients and a stranger: one body, one record, the strange
   assert.equal(journal.records.length, before + 1);
   const one = store.message(ada.inbox.id, 1);
   const two = store.message(bob.inbox.id, 1);
-  assert.equal(one?.bodyId, two?.bodyId);
   assert.deepEqual([...store.uids(ada.inbox.id)], [1]);
-  assert.deepEqual(store.body(one?.bodyId ?? 0), delivery.bytes);
-  assert.equal(store.body(one?.bodyId ?? 0, 6, 8).toString(), 'a@');
+  assert.deepEqual(store.body(one?.bodyId ?? 0), shownTo('Ada@example.test', delivery.bytes));
+  assert.deepEqual(store.body(two?.bodyId ?? 0), shownTo('bob@example.test', delivery.bytes));
+  assert.equal(store.body(one?.bodyId ?? 0, 7, 11).toString(), 'Path');
   assert.equal(store.structure(one?.bodyId ?? 0).envelope.subject?.toString(), 'delivery 1');
-  assert.equal(device.list()[0]?.length, delivery.bytes.length + 20);
+  const pack = device.read(1, 0, device.list()[0]?.length ?? 0);
+  assert.equal(pack.toString('latin1').split(delivery.bytes.toString('latin1')).length - 1, 1);
   assert.equal(one?.modseq, journal.records.at(-1)?.lsn);
   assert.deepEqual(
     { ...store.folderById(ada.inbox.id) },
@@ -78,7 +89,7 @@ test('delivery: two recipients and a stranger: one body, one record, the strange
       highestModseq: one?.modseq,
       messageCount: 1,
       unseenCount: 1,
-      sizeBytes: delivery.bytes.length,
+      sizeBytes: shownTo('Ada@example.test', delivery.bytes).length,
     },
   );
 });
@@ -117,10 +128,12 @@ test('delivery: a retry that reaches a mailbox made meanwhile: delivers there an
   assert.deepEqual([[...store.uids(ada.inbox.id)], [...store.uids(bob.inbox.id)]], [[1], [1]]);
 });
 
-test('delivery: ids older than eight days: are forgotten by the deliveries that follow', async () => {
-  const { store, database } = makeWorld();
+test('delivery: a log of the first release: ids older than eight days are forgotten by the deliveries that follow', async () => {
+  const world = makeWorld();
+  const { store } = world;
+  const replayed = () => asOldData(world, { schemaVersion: 3, rewrite: asFirstRelease }).database;
   await makeMailbox(store, 'ada@example.test');
-  const known = () => database.connection.prepare('SELECT count(*) AS n FROM delivery').get()?.['n'];
+  const known = () => replayed().connection.prepare('SELECT count(*) AS n FROM delivery').get()?.['n'];
   for (let id = 1; id <= 20; id++) await store.deliver(newDelivery(id, ['ada@example.test']));
   const later = 1_700_000_000_000 + 8 * DAY_MS;
   await store.deliver(newDelivery(21, ['ada@example.test'], { acceptedMs: later }));
@@ -138,11 +151,11 @@ test('delivery: a message above the limit: is refused for everyone', async () =>
   assert.equal(result?.outcome === 'refused' && result.code, 'MessageTooLarge');
 });
 
-test('folders: a deep name: is made with its parents, in the normal form', async () => {
+test('folders: a deep name: is made with its parents, as it is written, and found in any form', async () => {
   const { store } = makeWorld();
   const { mailbox } = await makeMailbox(store, 'ada@example.test');
   const folder = await store.createFolder(mailbox.id, 'Work/Cafe\u0301/2024');
-  assert.equal(folder.name, 'Work/Café/2024');
+  assert.equal(folder.name, 'Work/Cafe\u0301/2024');
   assert.ok(store.folderByName(mailbox.id, 'Work'));
   assert.ok(store.folderByName(mailbox.id, 'Work/Café'));
   assert.equal(folder.subscribed, false);
@@ -192,7 +205,7 @@ test('folders: rename of INBOX: moves its messages to a new folder and leaves it
   assert.ok(store.folderByName(mailbox.id, 'INBOX/child'));
 });
 
-test('folders: delete: not INBOX, not with children; messages and bodies go, the subscription stays', async () => {
+test('folders: delete: not INBOX; children stay, messages and bodies go, the subscription stays', async () => {
   const { store, database } = makeWorld();
   const { mailbox, inbox } = await makeMailbox(store, 'ada@example.test');
   await store.settings.setLimits(mailbox.id, { retentionMs: 0 });
@@ -204,9 +217,8 @@ test('folders: delete: not INBOX, not with children; messages and bodies go, the
   await store.copy(folder.id, UidSet.of([1]), inbox.id);
   await store.append(folder.id, [newMessage('two')]);
   await assert.rejects(store.deleteFolder(mailbox.id, 'INBOX'), problem('FolderNameInvalid'));
-  await assert.rejects(store.deleteFolder(mailbox.id, 'a'), problem('FolderNotEmpty'));
-  await store.deleteFolder(mailbox.id, 'a/b');
   await store.deleteFolder(mailbox.id, 'a');
+  assert.ok(store.folderByName(mailbox.id, 'a/b'));
   assert.equal(store.folderById(folder.id), undefined);
   assert.ok(store.subscriptions(mailbox.id).includes('a'));
   const bodies = database.connection.prepare('SELECT references_count FROM body').all();
@@ -226,7 +238,7 @@ test('append: several messages: get the next UIDs in one record, with flags, key
     newMessage('two', { flags: FLAG_SEEN, keywords: ['b', 'a', 'B'] }),
   ]);
   assert.deepEqual(given, { uidValidity: inbox.uidValidity, uids: [1, 2] });
-  assert.equal(journal.records.length, records + 1);
+  assert.equal(journal.records.length, records + 2, 'the messages and their save date');
   const [one, two] = store.messages(inbox.id, 1, 9, 9);
   assert.equal(one?.internalDateMs, -5);
   assert.deepEqual([two?.flags, two?.keywords], [FLAG_SEEN, ['a', 'b']]);
@@ -421,12 +433,12 @@ test('the gate: a change asked for while the database commits: waits, and is not
   });
   await turns();
   assert.equal(isAppended, false);
-  assert.equal(journal.records.length, 1);
+  assert.equal(journal.records.length, MIGRATIONS.length + 1);
   journal.commit();
-  assert.equal(await committing, journal.records[0]?.lsn);
+  assert.equal(await committing, journal.records[MIGRATIONS.length]?.lsn);
   await appended;
-  assert.equal(journal.records.length, 2);
-  assert.equal(database.committedLsn, journal.records[0]?.lsn);
+  assert.equal(journal.records.length, MIGRATIONS.length + 3, 'the message and its save date');
+  assert.equal(database.committedLsn, journal.records[MIGRATIONS.length]?.lsn);
 });
 
 test('a journal that is busy: the change is refused, nothing was done, and later it works', async () => {
@@ -448,7 +460,7 @@ test('a journal that breaks its promise: the storage group refuses everything fr
       throw new Error('broken');
     }
   }
-  const store = new StorageGroup({ database, packs, clock, journal: new BrokenJournal(), random: new SeededRandom(1) });
+  const store = mountStore({ database, packs, clock, journal: new BrokenJournal(), random: new SeededRandom(1) });
   await assert.rejects(makeMailbox(store, 'ada@example.test'), /broken/);
   await assert.rejects(makeMailbox(store, 'bob@example.test'), problem('NotActive'));
   await assert.rejects(store.settled(), problem('NotActive'));
@@ -465,7 +477,7 @@ test('a storage group that is stopped: waiting changes end without being done', 
   store.stop('a test');
   journal.depose();
   await Promise.all([committing, waiting]);
-  assert.equal(journal.records.length, 1);
+  assert.equal(journal.records.length, MIGRATIONS.length + 1);
 });
 
 test('a damaged body: is an error, never other bytes', async () => {

@@ -6,7 +6,7 @@
 
 import { present as mustBe } from '../base/assert.ts';
 import { type Clock, sleep } from '../base/clock.ts';
-import { neededLevel } from '../base/format-levels.ts';
+import { HIGHEST_LEVEL } from '../base/format-levels.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { type CollectionName, isMailFolder } from '../mail/collection-names.ts';
@@ -214,12 +214,8 @@ export class StorageGroup implements MailStore {
     return this.#recorder.committed(this.#lastChanges.lsnFor(mailboxId));
   }
 
-  get formatLevel(): number {
-    return this.#recorder.formatLevel;
-  }
-
-  get commandsRecordedAt(): number | undefined {
-    return this.formatLevel < neededLevel.commandIds ? undefined : this.#database.appliedLsn;
+  get commandsRecordedAt(): number {
+    return this.#database.appliedLsn;
   }
 
   responseTo(once: IdempotencyKey): CommandResponse | undefined {
@@ -244,9 +240,9 @@ export class StorageGroup implements MailStore {
     return this.#recorder.databaseWritten();
   }
 
-  /** Logs the migrations that the schema lacks at the cluster's format level. Throws the journal's Problems. */
+  /** Logs the migrations that the schema lacks, for a test that mounts without an activation. */
   async migrate(): Promise<void> {
-    const missing = () => planMigrations(this.#database.schemaVersion, this.formatLevel);
+    const missing = () => planMigrations(this.#database.schemaVersion, HIGHEST_LEVEL);
     if (missing().length > 0) await this.#recorder.change(() => this.#recorder.record(missing()));
   }
 
@@ -435,7 +431,6 @@ export class StorageGroup implements MailStore {
       plain: this.#plain,
       tally: this.#database.tally,
       wallMs: this.#clock.wallMs(),
-      formatLevel: this.formatLevel,
     };
   }
 

@@ -42,7 +42,7 @@ test('crash: old mail is converted while new mail is compressed: every message i
     run: async (disk, promised) => {
       const { storage, work } = await beginWork(disk, promised);
       await work.deliver(4);
-      await storage.upgrade();
+      storage.startCompressing();
       await work.deliver(2);
       await storage.commit(false);
       assert.equal((await storage.empty(1)).converted, 1);

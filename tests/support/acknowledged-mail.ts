@@ -16,7 +16,7 @@ import { StorageOnMemoryDisk } from './storage-on-memory-disk.ts';
 const AGAIN_EVERY = 4;
 const ADDRESS = 'jo@example.test';
 
-/** Every second one is long enough to be compressed after an upgrade. */
+/** Every second one is long enough to be compressed. */
 const bodyOf = (number: number): Buffer =>
   Buffer.from(
     `From: a@example.test\r\nSubject: ${number}\r\n\r\n${`number ${number} `.repeat(number % 2 === 0 ? 120 : 50)}\r\n`,

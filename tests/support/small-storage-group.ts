@@ -2,6 +2,7 @@
  * A small storage group with a row in every table, and everything that it gives out as one text: whoever reads the same
  * text from a changed file has been given the same data, byte for byte.
  */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,9 +14,10 @@ import { Packs } from '../../src/store/bodies/packs.ts';
 import { Database } from '../../src/store/database/database.ts';
 import { MailboxStateQueries } from '../../src/store/mailbox-state-queries.ts';
 import { Queries } from '../../src/store/queries.ts';
-import { StorageGroup } from '../../src/store/storage-group.ts';
+import type { StorageGroup } from '../../src/store/storage-group.ts';
 import { MemoryJournal } from '../../src/store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../src/store/testing/memory-packs.ts';
+import { mountStore } from '../../src/store/testing/mount-store.ts';
 import { makeMailbox, newDelivery, newMessage, SIGNATURE, TestClock } from '../../src/store/testing/store-world.ts';
 
 const DELIVERY = 7;
@@ -39,7 +41,7 @@ export async function makeSmallStorageGroup(): Promise<SmallStorageGroup> {
     const device = new MemoryPacks();
     const packs = new Packs(device);
     const common = { database, packs, journal, clock: new TestClock(), random: new SeededRandom(1) };
-    const store = new StorageGroup(common);
+    const store = mountStore(common);
     await fill(store);
     await store.commitDatabase(() => checkpoint(database));
     const atCheckpoint = readFileSync(path);

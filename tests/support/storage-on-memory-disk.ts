@@ -6,7 +6,6 @@
 
 import assert from 'node:assert/strict';
 import { present } from '../../src/base/assert.ts';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import { readFrame } from '../../src/log/record.ts';
 import { openWorld } from '../../src/log/testing/log-story.ts';
@@ -15,14 +14,14 @@ import type { TransactionLog } from '../../src/log/transaction-log.ts';
 import type { SeedSnapshot } from '../../src/replication/seeding/seed-manifest.ts';
 import { type PackDevice, Packs } from '../../src/store/bodies/packs.ts';
 import { Database } from '../../src/store/database/database.ts';
-import { SCHEMA_VERSION_WITH_FRAMES } from '../../src/store/database/migrations.ts';
 import { encodeFact } from '../../src/store/facts.ts';
 import { BodyMover, type MoveCount } from '../../src/store/maintenance/body-mover.ts';
 import { checkRows } from '../../src/store/maintenance/check-database.ts';
 import { packName, packNumber } from '../../src/store/maintenance/pack-name.ts';
 import { Replayer } from '../../src/store/replay.ts';
 import { takeImage } from '../../src/store/snapshot.ts';
-import { StorageGroup } from '../../src/store/storage-group.ts';
+import type { StorageGroup } from '../../src/store/storage-group.ts';
+import { mountStore, UNCOMPRESSED } from '../../src/store/testing/mount-store.ts';
 import { TestClock } from '../../src/store/testing/store-world.ts';
 
 const DATABASE = 'database.sqlite';
@@ -74,10 +73,10 @@ export class StorageOnMemoryDisk {
   readonly log: TransactionLog;
   readonly database: Database;
   readonly packs: Packs;
-  readonly store: StorageGroup;
+  #store: StorageGroup | undefined;
   readonly #device: MemoryDiskPacks;
   #checkpointedLsn = 0;
-  #isUpgraded = false;
+  #compresses = false;
   /** The log goes no further than this, whatever a checkpoint says. */
   keptLsn = Number.POSITIVE_INFINITY;
 
@@ -101,33 +100,45 @@ export class StorageOnMemoryDisk {
     this.database = database;
     this.#device = new MemoryDiskPacks(disk);
     this.packs = new Packs(this.#device, PACK_BYTES);
-    const { packs } = this;
-    const isUpgraded = (): boolean => this.#isUpgraded || database.schemaVersion >= SCHEMA_VERSION_WITH_FRAMES;
+  }
+
+  get store(): StorageGroup {
+    return present(this.#store, 'The log is replayed');
+  }
+
+  /** Until this call, mail is stored as it is, like that from before compression. */
+  startCompressing(): void {
+    this.#compresses = true;
+    this.#mount();
+  }
+
+  #mount(): void {
+    const { log, database, packs } = this;
     const journal = {
       admit: (bytes: number) => log.admit(bytes),
-      get formatLevel() {
-        return isUpgraded() ? neededLevel.compression : 2;
-      },
       nextLsn: () => log.endLsn + 1,
       append: (kind: number, payload: Uint8Array) => log.append(kind, payload).lsn,
       committed: (lsn: number) => log.durable(lsn),
       mayEnterDatabase: () => Promise.resolve(true),
     };
-    this.store = new StorageGroup({ database, packs, journal, clock: new TestClock(), random: new SeededRandom(1) });
+    const pieceSizes = this.#compresses ? undefined : UNCOMPRESSED;
+    this.#store = mountStore({
+      database,
+      packs,
+      journal,
+      pieceSizes,
+      clock: new TestClock(),
+      random: new SeededRandom(1),
+    });
   }
 
-  /** New mail is compressed from now on, also after a restart. */
-  async upgrade(): Promise<void> {
-    this.#isUpgraded = true;
-    await this.store.migrate();
-  }
-
-  /** What the log has behind the database. */
+  /** Applies what the log has behind the database, and mounts the store. */
   async replay(): Promise<void> {
     const replayer = new Replayer(this);
     for await (const item of this.log.reader.readFile(this.log.firstGeneration)) {
       if (item.type === 'record') replayer.apply(readFrame(item.frame));
     }
+    this.#mount();
   }
 
   /** As every so many commits of a copy are: with a checkpoint, behind which log files go. */
@@ -172,12 +183,12 @@ export class StorageOnMemoryDisk {
     return Buffer.from(present(this.log.signature, 'The log has begun')).toString('hex');
   }
 
-  /** Bodies of `pack` go into a pack of their own. After `upgrade` they are compressed on the way. */
+  /** Bodies of `pack` go into a pack of their own. After `startCompressing` they are compressed on the way. */
   async empty(pack: number): Promise<MoveCount> {
     const count = { bodies: 0, bytes: 0, damaged: 0, converted: 0, savedBytes: 0 };
     await this.store.runExclusive(() => {
       const ids = this.database.connection.prepare('SELECT id FROM body WHERE pack = ? ORDER BY id').all(pack);
-      const mover = new BodyMover(this, count, this.#isUpgraded);
+      const mover = new BodyMover(this, count, this.#compresses);
       if (ids.length > 0)
         mover.step(
           pack,

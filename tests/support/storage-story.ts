@@ -45,7 +45,7 @@ export async function storageStory(storage: StorageUnderTest, tell: PromiseListe
   await storage.open();
   await deliver(6);
   await storage.commit();
-  await storage.upgrade();
+  storage.startCompressing();
   await deliver(9);
   await storage.expunge();
   await storage.commitAndCheckpoint();
@@ -60,6 +60,7 @@ export async function storageStory(storage: StorageUnderTest, tell: PromiseListe
   await storage.close();
   await storage.defragment();
   await storage.open();
+  storage.startCompressing();
   await deliver(3);
   await storage.release();
   await storage.close();

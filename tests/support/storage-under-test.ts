@@ -5,7 +5,6 @@
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { UidSet } from '../../src/mail/uid-set.ts';
 import { openBackupFolder } from '../../src/platform/disk/backup-folder.ts';
@@ -15,16 +14,17 @@ import { CopyFiles } from '../../src/replication/copy-files.ts';
 import { CopyHousekeeping } from '../../src/replication/copy-housekeeping.ts';
 import { sumsOf } from '../../src/replication/seeding/seed-manifest.ts';
 import { SeedStaging } from '../../src/replication/seeding/seed-staging.ts';
+import type { PieceSizes } from '../../src/store/bodies/large-messages.ts';
 import { endPack } from '../../src/store/bodies/packs.ts';
 import { WAL_RESTART } from '../../src/store/commit.ts';
 import type { Journal } from '../../src/store/database/journal.ts';
-import { SCHEMA_VERSION_WITH_FRAMES } from '../../src/store/database/migrations.ts';
 import { encodeFact } from '../../src/store/facts.ts';
 import { BodyMover } from '../../src/store/maintenance/body-mover.ts';
 import { bodiesOfPack } from '../../src/store/maintenance/describe-copy.ts';
 import { takeSnapshot } from '../../src/store/snapshot.ts';
 import { StorageGroup } from '../../src/store/storage-group.ts';
 import { denseText, halvingText } from '../../src/store/testing/filler-text.ts';
+import { mountStore, UNCOMPRESSED } from '../../src/store/testing/mount-store.ts';
 import { newDelivery, newMessage, shownTo } from '../../src/store/testing/store-world.ts';
 import { defragmentCopy } from '../../src/tools/eseutil/offline.ts';
 import { Progress } from '../../src/tools/eseutil/progress.ts';
@@ -41,7 +41,6 @@ export class StorageUnderTest {
   readonly files: CopyFiles;
   #store: StorageGroup | undefined;
   #delivered = 0;
-  #isUpgraded = false;
   #checkpointedLsn = 0;
 
   /** `root`: holds `copy`, `second` (where a seed goes) and `backups`. */
@@ -68,26 +67,7 @@ export class StorageUnderTest {
     await this.recover();
     this.#startEpoch();
     await this.files.applyAll();
-    const { log } = this.files;
-    const mounted = this.files.mount();
-    const isUpgraded = (): boolean => this.#isUpgraded || mounted.database.schemaVersion >= SCHEMA_VERSION_WITH_FRAMES;
-    const journal: Journal = {
-      admit: (bytes) => log.admit(bytes),
-      get formatLevel() {
-        return isUpgraded() ? neededLevel.compression : neededLevel.pieces;
-      },
-      nextLsn: () => log.endLsn + 1,
-      append: (kind, bytes) => log.append(kind, bytes).lsn,
-      committed: (lsn) => log.durable(lsn),
-      mayEnterDatabase: async () => true,
-    };
-    this.#store = new StorageGroup({
-      ...mounted,
-      journal,
-      clock: machineClock,
-      random: machineRandom,
-      pieceSizes: PIECE_SIZES,
-    });
+    this.#store = this.#mount(UNCOMPRESSED);
     if (this.#store.mailboxByAddress(ADDRESS) === undefined) {
       await this.#store.createMailbox({ address: ADDRESS, displayName: 'Jo', credential: null });
       await this.#store.createFolder(1, 'Waste');
@@ -116,13 +96,24 @@ export class StorageUnderTest {
     this.files.startEpoch(log.epoch + 1, kind, payload);
   }
 
-  /** New mail is compressed from now on, also after a restart. */
-  async upgrade(): Promise<void> {
-    this.#isUpgraded = true;
-    await this.#serving().migrate();
+  /** From `open` until this call, mail is stored whole and as it is, like that from before compression. */
+  startCompressing(): void {
+    this.#store = this.#mount(PIECE_SIZES);
   }
 
-  /** Compresses the mail of the first pack, which came before the upgrade. */
+  #mount(pieceSizes: PieceSizes): StorageGroup {
+    const { log } = this.files;
+    const journal: Journal = {
+      admit: (bytes) => log.admit(bytes),
+      nextLsn: () => log.endLsn + 1,
+      append: (kind, bytes) => log.append(kind, bytes).lsn,
+      committed: (lsn) => log.durable(lsn),
+      mayEnterDatabase: async () => true,
+    };
+    return mountStore({ ...this.files.mount(), journal, clock: machineClock, random: machineRandom, pieceSizes });
+  }
+
+  /** Compresses the mail of the first pack, which came before `startCompressing`. */
   async convert(): Promise<void> {
     const { database, packs } = this.files.openStore;
     const count = { bodies: 0, bytes: 0, damaged: 0, converted: 0, savedBytes: 0 };

@@ -1,36 +1,34 @@
 /**
- * The files of a copy's content index. A new version (store/index/index-file.ts) outdates every index, and rebuilding a
- * large one takes long. So the old file keeps serving queries until the new one is complete. Both survive a restart.
- *
- * An erasure outdates the index too: a deleted document leaves words in the vocabulary, and bytes in free pages.
+ * The files of a copy's content index. An erasure outdates the index: a deleted document leaves words in the
+ * vocabulary, and bytes in free pages. Rebuilding a large one takes long, so the old file keeps serving queries until
+ * the new one is complete. Both survive a restart.
  */
 import { renameSync, rmSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { databaseIn } from '../../platform/disk/database/database-location.ts';
-import { INDEX_VERSION, type IndexFile, openIndexFile } from '../../store/index/index-file.ts';
-import { OlderIndex } from '../../store/index/older-index.ts';
+import { openIndexFile } from '../../store/index/index-file.ts';
 import { SearchIndex } from '../../store/index/search-index.ts';
 
-interface OpenIndex<Index = IndexFile> {
-  readonly index: Index;
+interface OpenIndex {
+  readonly index: SearchIndex;
   readonly connection: DatabaseSync;
 }
 
-export interface OpenIndexes extends OpenIndex<SearchIndex> {
-  /** Made by an older version or before an erasure. */
+export interface OpenIndexes extends OpenIndex {
+  /** Made before an erasure. */
   readonly former: OpenIndex | undefined;
 }
 
 /** Problem('IndexUnusable'), or what SQLite throws when a file is damaged. */
 export function openIndexes(path: string, signature: Uint8Array, erasedLsn = 0): OpenIndexes {
   const serving = openIndex(path, signature, erasedLsn);
-  if (serving.index instanceof SearchIndex && serving.index.erasedLsn === erasedLsn) {
+  if (serving.index.erasedLsn === erasedLsn) {
     removeIndex(nextOf(path));
-    return { index: serving.index, connection: serving.connection, former: undefined };
+    return { ...serving, former: undefined };
   }
   try {
-    return { ...openNext(nextOf(path), signature, erasedLsn), former: serving };
+    return { ...openIndex(nextOf(path), signature, erasedLsn), former: serving };
   } catch (error) {
     serving.connection.close();
     removeIndex(nextOf(path));
@@ -49,25 +47,19 @@ export function removeIndexes(path: string): void {
   removeIndex(nextOf(path));
 }
 
-/** Discards a partial index from an older version, which would otherwise be continued under different rules. */
-function openNext(path: string, signature: Uint8Array, erasedLsn: number): OpenIndex<SearchIndex> {
-  const { index, connection } = openIndex(path, signature, erasedLsn);
-  if (index instanceof SearchIndex) return { index, connection };
-  connection.close();
-  removeIndex(path);
-  return openNext(path, signature, erasedLsn);
-}
-
+/** Discards a file of an older version, whose words were made by other rules. Searches read what the index lacks. */
 function openIndex(path: string, signature: Uint8Array, erasedLsn: number): OpenIndex {
   const connection = new DatabaseSync(databaseIn(dirname(path), basename(path)));
   try {
-    const version = openIndexFile(connection, signature) ?? INDEX_VERSION;
-    if (version < INDEX_VERSION) return { connection, index: new OlderIndex(connection, version) };
-    return { connection, index: new SearchIndex(connection, signature, erasedLsn) };
+    if (openIndexFile(connection, signature) !== 'outdated')
+      return { connection, index: new SearchIndex(connection, signature, erasedLsn) };
   } catch (error) {
     connection.close();
     throw error;
   }
+  connection.close();
+  removeIndex(path);
+  return openIndex(path, signature, erasedLsn);
 }
 
 function removeIndex(path: string): void {

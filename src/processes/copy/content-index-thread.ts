@@ -2,8 +2,8 @@
  * The worker thread of content-index.ts. It indexes in slices, pauses after each to leave the processor to serving
  * threads, and searches between slices. A much lower thread priority would delay the queries too.
  *
- * A file that is damaged or belongs to another log is rebuilt. One of an older version serves queries until then
- * (content-index-files.ts). After other failures, such as a full disk, the thread retries later.
+ * A file that is damaged, is of another version or belongs to another log is rebuilt (content-index-files.ts). After
+ * other failures, such as a full disk, the thread retries later.
  */
 
 import type { DatabaseSync } from 'node:sqlite';
@@ -16,7 +16,6 @@ import type { BodyPlace } from '../../store/bodies/pack-entry.ts';
 import { openReader, readTally } from '../../store/database/database.ts';
 import type { ContentIndexState } from '../../store/index/content-index.ts';
 import { IndexRate } from '../../store/index/index-rate.ts';
-import { SearchIndex } from '../../store/index/search-index.ts';
 import { SearchIndexer } from '../../store/index/search-indexer.ts';
 import { BackgroundThrottle, beginBackgroundWork, SAMPLE_INTERVAL_MS } from './background-throttle.ts';
 import type { ContentIndexThreadSettings, FromContentIndex, ToContentIndex } from './content-index.ts';
@@ -131,11 +130,9 @@ class Crawler {
 
   /** Called when the new index is complete. */
   #replaceFormer(): void {
-    const isCurrent = this.#parts?.indexes.former?.index instanceof SearchIndex;
     this.#reopen(() => replaceFormer(settings.indexPath));
     this.#isBehind = true;
-    const which = isCurrent ? 'with erased text' : 'of an older version';
-    send({ type: 'event', level: 'info', event: `the content index ${which} is replaced`, fields: {} });
+    send({ type: 'event', level: 'info', event: 'the content index with erased text is replaced', fields: {} });
   }
 
   /** Without a moment in which searches would have to read every message. */

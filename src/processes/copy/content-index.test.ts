@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import {
   closeSync,
   copyFileSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   openSync,
@@ -36,14 +37,13 @@ import type { BodyPlace } from '../../store/bodies/pack-entry.ts';
 import { Packs } from '../../store/bodies/packs.ts';
 import { Database, openReader } from '../../store/database/database.ts';
 import { enableRowSums } from '../../store/database/row-sum.ts';
-import { INDEX_VERSION, openIndexFile } from '../../store/index/index-file.ts';
+import { INDEX_VERSION, madeBy, openIndexFile } from '../../store/index/index-file.ts';
 import { SearchIndexer } from '../../store/index/search-indexer.ts';
-import { indexedMessages } from '../../store/index/testing/indexed-messages.ts';
-import { writeOlderIndex } from '../../store/index/testing/older-index-file.ts';
 import { INDEX_BATCH_MESSAGES } from '../../store/limits.ts';
-import { StorageGroup } from '../../store/storage-group.ts';
+import type { StorageGroup } from '../../store/storage-group.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../store/testing/memory-packs.ts';
+import { mountStore } from '../../store/testing/mount-store.ts';
 import { newDelivery } from '../../store/testing/store-world.ts';
 import {
   CONTENT_INDEX_NAME,
@@ -63,7 +63,7 @@ class World {
   readonly index: ThreadContentIndex;
   readonly #database: Database;
   readonly #packs: Packs;
-  readonly journal = new MemoryJournal({ formatLevel: 2 });
+  readonly journal = new MemoryJournal();
   readonly store: StorageGroup;
   folderId = 0;
   #client: Client | undefined;
@@ -79,7 +79,7 @@ class World {
     mkdirSync(join(this.root, 'packs'));
     this.#database = new Database({ path: join(this.root, 'database.sqlite'), signature: SIGNATURE });
     this.#packs = new Packs(new FilePackDevice(join(this.root, 'packs')));
-    this.store = new StorageGroup({
+    this.store = mountStore({
       database: this.#database,
       packs: this.#packs,
       journal: this.journal,
@@ -274,14 +274,13 @@ test('content index: restarted: goes on where it was; damaged or gone: is rebuil
   assert.deepEqual(await world.ask('words'), { found: [1, 2], open: [] });
 });
 
-/** As an older version has left it. */
-async function makeFormer(world: World): Promise<void> {
+/** Marks the file as one of the previous version, with a table that only that has and none of today's words. */
+async function makeOutdated(world: World): Promise<void> {
   await world.index.close();
-  const path = join(world.root, CONTENT_INDEX_NAME);
-  rmSync(path);
-  const [file, reader] = [new DatabaseSync(path), openReader(join(world.root, 'database.sqlite'))];
-  writeOlderIndex(file, 3, indexedMessages({ reader, readBody: (place) => world.store.body(place.bodyId) }));
-  for (const each of [file, reader]) each.close();
+  const file = new DatabaseSync(join(world.root, CONTENT_INDEX_NAME));
+  file.prepare("UPDATE meta SET value = ? WHERE name = 'made'").run(madeBy(INDEX_VERSION - 1, SIGNATURE));
+  file.exec('DROP TABLE body_words; CREATE TABLE document_text (id INTEGER PRIMARY KEY)');
+  file.close();
 }
 
 test('content index: made by an older version: searches are right at once, and a new one takes its place', async (context) => {
@@ -289,7 +288,7 @@ test('content index: made by an older version: searches are right at once, and a
   await world.start();
   await world.append('first words', 'second words');
   await world.commit();
-  await makeFormer(world);
+  await makeOutdated(world);
   world.index.open(SIGNATURE);
   assert.equal(await world.search('BODY words'), '1 2');
   await world.append('third words');
@@ -302,7 +301,7 @@ test('content index: made by an older version: searches are right at once, and a
     [CONTENT_INDEX_NAME],
   );
   const file = new DatabaseSync(join(world.root, CONTENT_INDEX_NAME));
-  assert.equal(openIndexFile(file, SIGNATURE), INDEX_VERSION);
+  assert.equal(openIndexFile(file, SIGNATURE), 'current');
   file.close();
 });
 
@@ -313,13 +312,13 @@ test('content index: stopped while it is rebuilt: goes on where it was, and the 
   const numbers = Array.from({ length: count }, (_, at) => at + 1);
   await world.append(...numbers.map((number) => `number ${number}`));
   await world.commit();
-  await makeFormer(world);
+  await world.index.close();
   const path = join(world.root, CONTENT_INDEX_NAME);
   const reader = openReader(join(world.root, 'database.sqlite'));
   const readBody = (place: BodyPlace) => world.store.body(place.bodyId);
   let lastBodyId = 0;
   for (let start = 0; start < 2; start++) {
-    const { index, connection, former } = openIndexes(path, SIGNATURE);
+    const { index, connection, former } = openIndexes(path, SIGNATURE, 1);
     const indexer = new SearchIndexer({ index, former: former?.index, reader, readBody });
     assert.ok(index.lastBodyId === lastBodyId && former !== undefined);
     while (index.lastBodyId === lastBodyId) indexer.step();
@@ -353,21 +352,21 @@ test('content index: replaced after an erasure: the old one still finds delivere
   assert.deepEqual([answer?.found, answer?.open.length], [Uint32Array.of(42), 0]);
 });
 
-test('content index: a body goes while an older index is replaced: it leaves both before more is indexed', async (context) => {
+test('content index: a body goes while the index is replaced: it leaves both before more is indexed', async (context) => {
   const world = new World(context);
   await world.start();
   await world.append(...Array.from({ length: 3 * INDEX_BATCH_MESSAGES }, (_, at) => `number ${at}`));
   await world.commit();
-  await makeFormer(world);
+  await world.index.close();
   const reader = new DatabaseSync(join(world.root, 'database.sqlite'));
   enableRowSums(reader);
-  const { index, connection, former } = openIndexes(join(world.root, CONTENT_INDEX_NAME), SIGNATURE);
+  const { index, connection, former } = openIndexes(join(world.root, CONTENT_INDEX_NAME), SIGNATURE, 1);
   const readBody = (place: BodyPlace) => world.store.body(place.bodyId);
   const indexer = new SearchIndexer({ index, former: former?.index, reader, readBody });
   while (index.lastBodyId === 0) indexer.step();
   const texts = () => [
     connection.prepare('SELECT count(*) AS n FROM body_words WHERE id = 1').get()?.['n'],
-    former?.connection.prepare('SELECT count(*) AS n FROM document_text WHERE id = 1').get()?.['n'],
+    former?.connection.prepare('SELECT count(*) AS n FROM body_words WHERE id = 1').get()?.['n'],
   ];
   assert.deepEqual(texts(), [1, 1]);
   reader.exec('DELETE FROM message WHERE body = 1; DELETE FROM body WHERE id = 1');
@@ -382,13 +381,13 @@ test('content index: an older version had begun to rebuild it: that is not gone 
   await world.start();
   await world.append('first words');
   await world.commit();
-  await makeFormer(world);
+  await makeOutdated(world);
   const path = join(world.root, CONTENT_INDEX_NAME);
   copyFileSync(path, `${path}.next`);
   const { index, connection, former } = openIndexes(path, SIGNATURE);
-  assert.deepEqual([openIndexFile(connection, SIGNATURE), index.lastBodyId], [INDEX_VERSION, 0]);
+  assert.deepEqual([openIndexFile(connection, SIGNATURE), index.lastBodyId, former], ['current', 0, undefined]);
   connection.close();
-  former?.connection.close();
+  assert.equal(existsSync(`${path}.next`), false);
 });
 
 test('content index: an index of another history of the same log: nothing of it is believed', async (context) => {

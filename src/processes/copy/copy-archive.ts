@@ -1,6 +1,5 @@
 /** Reads the archive settings in a copy's process, from the file in which the service caches them from the register. */
 import { Mutex } from '../../base/async/mutex.ts';
-import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { mapArchiveSecrets } from '../../cluster/credentials/sealed-fields.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
@@ -20,14 +19,12 @@ import type { DrillOrder } from './archive-drill-thread.ts';
 /** `root` is the copy's folder. */
 export function notedArchive(dataFolder: string, root: string): () => ArchiveSetup | undefined {
   const noted = localSettings<Partial<ArchiveRecord>>(hostFiles.archive(dataFolder), {}, machineClock);
-  const written = localSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   let known: KnownArchive | undefined;
   const drills = new Mutex();
   const setupOf = ({ history, keepMs, drillIntervalMs }: ArchiveRecord, access: () => ArchiveAccess): ArchiveSetup => ({
     history,
     keepMs,
     ...(drillIntervalMs !== undefined && { limits: { ...archiveLimits, drillIntervalMs } }),
-    formatLevel: () => written().level,
     open: () => openForSending(access()).below(history),
     gather: (seed) => {
       const onProgress = (line: string): void => {

@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import { NO_OWN_PORT } from '../../platform/network/channels/endpoints.ts';
 import { configurationsOf } from '../../service/formation/cluster-specification.ts';
 import { demoSpecification } from '../../tools/demo/specification.ts';
@@ -19,12 +17,7 @@ const configurations = configurationsOf(root, demoSpecification(13_000, { mode: 
 const config = { ...configurations[0]!, host: 'mbx01-node1' };
 
 function prepare(folder: string, others: readonly string[] = []) {
-  return prepareCopyLocation(
-    config,
-    dataFolder,
-    { storageGroup, copy: 'mbx01-node1:local', folder, others },
-    HIGHEST_LEVEL,
-  );
+  return prepareCopyLocation(config, dataFolder, { storageGroup, copy: 'mbx01-node1:local', folder, others });
 }
 
 test('a place for a second copy: new or empty: made, with no port of its own, and told of when the disk is the same', async () => {
@@ -32,22 +25,17 @@ test('a place for a second copy: new or empty: made, with no port of its own, an
   assert.deepEqual(await prepare(folder), { folder, port: NO_OWN_PORT, isSameDisk: true, isShared: false });
 });
 
-test('a place for a copy: an upgraded cluster: the next free port until the level is raised; ports stay', async () => {
-  const { clusterPort, address } = config.hosts[0]!;
-  const [first, next] = [clusterPort + 1, clusterPort + 2];
+test('a place for a copy: an upgraded cluster: a copy keeps its port, and a new one gets none', async () => {
+  const { clusterPort } = config.hosts[0]!;
+  const first = clusterPort + 1;
   const upgraded = {
     ...config,
     hosts: config.hosts.map((host) => ({ ...host, copyPorts: { [storageGroup]: first } })),
   };
-  const portOf = async (name: string, level: number) =>
-    (await prepareCopyLocation(upgraded, dataFolder, { storageGroup: name, copy: config.host }, level)).port;
-  assert.equal(await portOf(storageGroup, neededLevel.sharedPort), first);
-  assert.equal(await portOf('Second', neededLevel.sharedPort), NO_OWN_PORT);
-  assert.equal(await portOf('Second', neededLevel.sharedPort - 1), next);
-  const server = createServer();
-  await new Promise<void>((done) => server.listen(next, address, done));
-  assert.equal(await portOf('Second', neededLevel.sharedPort - 1), next + 1);
-  await new Promise((done) => server.close(done));
+  const portOf = async (name: string) =>
+    (await prepareCopyLocation(upgraded, dataFolder, { storageGroup: name, copy: config.host })).port;
+  assert.equal(await portOf(storageGroup), first);
+  assert.equal(await portOf('Second'), NO_OWN_PORT);
 });
 
 test('a place for a second copy: relative, not empty, a file, in or around what this host has: refused, nothing made', async () => {
@@ -68,16 +56,11 @@ test('a place for a second copy: relative, not empty, a file, in or around what 
 test('a place on shared storage: the second host finds what the first one left; another folder by the same name is not shared', async () => {
   const folder = join(root, 'shared', 'first');
   const ask = (host: string, sharedToken: string) =>
-    prepareCopyLocation(config, join(root, host), { storageGroup, copy: host, folder, sharedToken }, HIGHEST_LEVEL);
+    prepareCopyLocation(config, join(root, host), { storageGroup, copy: host, folder, sharedToken });
   assert.equal((await ask('node1', 'one')).isShared, false);
   assert.equal((await ask('node2', 'one')).isShared, true);
   const askLater = (host: string, inUse: 'leave' | 'find') =>
-    prepareCopyLocation(
-      config,
-      join(root, host),
-      { storageGroup, copy: host, folder, sharedToken: 'later', inUse },
-      HIGHEST_LEVEL,
-    );
+    prepareCopyLocation(config, join(root, host), { storageGroup, copy: host, folder, sharedToken: 'later', inUse });
   writeFileSync(join(folder, 'mail.db'), '');
   assert.equal((await askLater('node4', 'find')).isShared, false);
   assert.equal((await askLater('node1', 'leave')).isShared, true);
@@ -94,7 +77,7 @@ test('a place on an attached file system: the first host has it and unmounts it,
 }, async () => {
   const folder = join(root, 'attached');
   const ask = (attached: { detach?: string }) =>
-    prepareCopyLocation(config, dataFolder, { storageGroup, copy: config.host, folder, attached }, HIGHEST_LEVEL);
+    prepareCopyLocation(config, dataFolder, { storageGroup, copy: config.host, folder, attached });
   const detach = 'mv "$HOLDFAST_FOLDER" "$HOLDFAST_FOLDER.away"';
   await assert.rejects(ask({ detach }), /Mount the file system there/);
   mkdirSync(folder);

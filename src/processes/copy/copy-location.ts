@@ -14,7 +14,6 @@ import {
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import type { storageMethods } from '../../admin/storage-methods.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { errorCode, messageOf, Problem } from '../../base/problem.ts';
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
@@ -24,7 +23,6 @@ import { markShared, SHARED_MARK } from '../../platform/disk/database/database-l
 import { makeFolder } from '../../platform/disk/folders.ts';
 import { remoteDiskOf } from '../../platform/disk/remote-folder.ts';
 import { copyPortName, NO_OWN_PORT } from '../../platform/network/channels/endpoints.ts';
-import { isPortFree } from '../../platform/network/own-address.ts';
 import { runStorageStep } from './attach-storage.ts';
 import { LOCK_TRIAL_NAME } from './storage-lock.ts';
 
@@ -38,33 +36,30 @@ const NOBODYS_FILES: readonly string[] = ['lost+found', SHARED_MARK, LOCK_TRIAL_
 const OWN_DISK =
   'Give a folder on a disk of this host. For storage that all hosts reach there is New-StorageGroup -SharedStoragePath';
 
-/** How many ports above the existing ones are tried. */
-const MAX_PORTS = 100;
-
-/** `formatLevel` is the cluster's level. Problem('FolderUnfit' | 'PortInUse' | 'StorageCommandFailed') */
+/** Problem('FolderUnfit' | 'StorageCommandFailed') */
 export async function prepareCopyLocation(
   config: HostConfig,
   dataFolder: string,
   order: CopyLocationRequest,
-  formatLevel: number,
+  _formatLevel?: number,
 ): Promise<CopyLocation> {
   const { folder: wanted, others = [], storageGroup, sharedToken, inUse } = order;
   const usual = hostFiles.copy(dataFolder, storageGroup);
   if (wanted === undefined || sharedToken !== undefined) makeFolder(usual);
   if (wanted !== undefined && order.attached !== undefined) {
-    const port = await portFor(config, order, formatLevel);
+    const port = portFor(config, order);
     await prepareAttached(config.host, dataFolder, wanted, order);
     return { folder: wanted, port, isSameDisk: false, isShared: false };
   }
   if (wanted !== undefined && sharedToken !== undefined && inUse !== undefined) {
     const isShared = isInUse(wanted, sharedToken, inUse);
-    return { folder: wanted, port: await portFor(config, order, formatLevel), isSameDisk: false, isShared };
+    return { folder: wanted, port: portFor(config, order), isSameDisk: false, isShared };
   }
   const isForAll = sharedToken !== undefined;
   const folder =
     wanted === undefined ? usual : emptyFolder(wanted, { storageGroup, isForAll }, [dataFolder, ...others]);
   const first = statSync(usual, { throwIfNoEntry: false });
-  const port = await portFor(config, order, formatLevel);
+  const port = portFor(config, order);
   const isShared = sharedToken !== undefined && meetsOthers(folder, sharedToken);
   return { folder, port, isSameDisk: first?.dev === statSync(folder).dev, isShared };
 }
@@ -153,27 +148,7 @@ function isWithin(outer: string, inner: string): boolean {
   return way === '' || (!way.startsWith('..') && !isAbsolute(way));
 }
 
-/**
- * The copy's existing port, if any. Otherwise it gets no port of its own, except at earlier format levels, where it
- * gets the first free port above those of the other copies.
- */
-async function portFor(
-  config: HostConfig,
-  { storageGroup, copy }: CopyLocationRequest,
-  level: number,
-): Promise<number> {
-  const { address, clusterPort, copyPorts } = hostEntry(config, config.host);
-  const known = copyPorts[copyPortName(storageGroup, copy)];
-  if (known !== undefined) return known;
-  if (level >= neededLevel.sharedPort) return NO_OWN_PORT;
-  const { address: _clients, ...clientPorts } = config.clients ?? { address: '' };
-  const used = new Set<number>([clusterPort, ...Object.values(copyPorts), ...Object.values(clientPorts)]);
-  const first = Math.max(clusterPort, ...Object.values(copyPorts)) + 1;
-  for (let port = first; port < first + MAX_PORTS && port <= 65_535; port++) {
-    if (!used.has(port) && (await isPortFree(address, port))) return port;
-  }
-  throw new Problem(
-    'PortInUse',
-    `Cannot find a port for the copy of ${storageGroup}: none of ${first} to ${first + MAX_PORTS - 1} is free on ${address}. Stop what uses them.`,
-  );
+/** Only a copy that already has a port of its own gets one. */
+function portFor(config: HostConfig, { storageGroup, copy }: CopyLocationRequest): number {
+  return hostEntry(config, config.host).copyPorts[copyPortName(storageGroup, copy)] ?? NO_OWN_PORT;
 }

@@ -14,8 +14,8 @@ import { RecordCursor } from '../../store/index/record-table.ts';
 import { SearchIndex } from '../../store/index/search-index.ts';
 import { SearchIndexer } from '../../store/index/search-indexer.ts';
 import { Vocabulary } from '../../store/index/vocabulary.ts';
-import { StorageGroup } from '../../store/storage-group.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
+import { mountStore } from '../../store/testing/mount-store.ts';
 import { makeMailbox, newDelivery, newMessage, SIGNATURE, TestClock } from '../../store/testing/store-world.ts';
 import { PackReader } from './pack-reader.ts';
 
@@ -25,8 +25,8 @@ function world(context: TestContext) {
   mkdirSync(join(root, 'packs'));
   const database = new Database({ path: join(root, 'database.sqlite'), signature: SIGNATURE });
   const packs = new Packs(new FilePackDevice(join(root, 'packs')));
-  const journal = new MemoryJournal({ formatLevel: 2 });
-  const store = new StorageGroup({ database, packs, journal, clock: new TestClock(), random: new SeededRandom(1) });
+  const journal = new MemoryJournal();
+  const store = mountStore({ database, packs, journal, clock: new TestClock(), random: new SeededRandom(1) });
   const [reader, bodies] = [openReader(database.path), new PackReader(join(root, 'packs'))];
   context.after(() => {
     for (const part of [reader, bodies, packs, database]) part.close();

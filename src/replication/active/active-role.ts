@@ -74,7 +74,8 @@ export class ActiveRole {
     this.#options.logger.info({ epoch, endLsn: files.endLsn, inSync }, 'this copy is active');
     this.early.passOn((channel, hello) => active.subscribe(channel, hello));
     this.#options.onServing(this.serving);
-    return migrate(store, this.#options.onFatal);
+    catchUp(store, this.#options.onFatal);
+    return Promise.resolve();
   }
 
   witnessChanged(epoch: number, terms: WitnessTerms | undefined): void {
@@ -136,12 +137,12 @@ export class ActiveRole {
     return true;
   }
 
-  /** Runs every second: migrates, indexes, purges, warns of quotas, commits, publishes the hint, truncates the log. */
+  /** Runs every second: indexes, purges, warns of quotas, commits, publishes the hint, truncates the log. */
   async commitDatabase(serving: Serving, active: ActiveCopy): Promise<void> {
     const { files, truncateLog } = this.#parts;
     const { quotaWarningPeriodMs, isJmapEnabled, onFatal } = this.#options;
     try {
-      await migrate(serving.store, onFatal);
+      catchUp(serving.store, onFatal);
       serving.store.emailIndex.builds.run(isJmapEnabled).catch(unlessTemporary).catch(onFatal);
       await this.#purge?.run(serving.store.deletedItems);
       if (quotaWarningPeriodMs !== undefined) await serving.store.quotaWarnings.scan(quotaWarningPeriodMs);
@@ -155,14 +156,8 @@ export class ActiveRole {
   }
 }
 
-/**
- * Brings the schema up to the cluster's format level (store/database/migrations.ts). A level holds for a whole epoch,
- * so a migration becomes due at an activation: after Set-ClusterVersion, in a new storage group, or after a restore.
- * Work that touches every message continues in the background. If the journal refuses the change for now, it is tried
- * again before the next database commit.
- */
-async function migrate(store: StorageGroup, onFatal: (error: unknown) => void): Promise<void> {
-  await store.migrate().catch(unlessTemporary);
+/** Fills derived tables in the background. What the journal refuses for now is tried again before the next commit. */
+function catchUp(store: StorageGroup, onFatal: (error: unknown) => void): void {
   store.messageIdentities.catchUp().catch(unlessTemporary).catch(onFatal);
   store.collections.indexer.catchUp().catch(unlessTemporary).catch(onFatal);
 }

@@ -62,21 +62,3 @@ test('purge of deleted items: time: counted on the clock that nobody sets, from 
   assert.deepEqual(counted, [purgeIntervalMs, purgeIntervalMs + 1_000]);
   assert.equal(purge.servedMs, 2 * purgeIntervalMs + 1_000);
 });
-
-test('purge of deleted items: a cluster at the first format level: nothing is purged, and the log says why, once', async () => {
-  const clock = new ManualClock();
-  const lines: string[] = [];
-  const logger = { ...silentLogger, warn: (_fields: object, line: string) => void lines.push(line) };
-  const purge = new DeletedItemPurge({ clock, logger });
-  const items = {
-    timePassed: () => Promise.reject(new Problem('FormatLevelTooLow', 'Cannot accept a change', { temporary: true })),
-    servedMs: () => 0,
-    purgeExpired: async () => 0,
-  };
-  for (let round = 0; round < 4; round++) {
-    await purge.run(items);
-    await clock.advance(purgeIntervalMs);
-  }
-  assert.equal(lines.length, 1);
-  assert.match(lines[0] ?? '', /Set-ClusterVersion/);
-});

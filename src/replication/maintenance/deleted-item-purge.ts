@@ -17,7 +17,6 @@ export class DeletedItemPurge {
   #dueMs = 0;
   /** The monotonic time up to which this activation's time in service has been logged. */
   #countedToMs: number;
-  #isHeldUp = false;
   #servedMs: number | null = null;
 
   constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
@@ -43,7 +42,6 @@ export class DeletedItemPurge {
       else this.#logger.info({ purged }, 'deleted items have expired and were purged');
     } catch (error) {
       if (!isProblem(error) || !error.temporary || error.code === 'NotActive') throw error;
-      if (error.code === 'FormatLevelTooLow') this.#holdUp(nowMs);
     }
   }
 
@@ -52,13 +50,5 @@ export class DeletedItemPurge {
     if (passedMs < replicationLimits.purgeIntervalMs) return;
     await deletedItems.timePassed(passedMs);
     this.#countedToMs = nowMs;
-  }
-
-  /** Postpones purging while the format level is too low: a host with the first release could not read the record. */
-  #holdUp(nowMs: number): void {
-    this.#dueMs = nowMs + replicationLimits.purgeIntervalMs;
-    if (this.#isHeldUp) return;
-    this.#isHeldUp = true;
-    this.#logger.warn({}, 'deleted items are kept until the format level is raised: see Set-ClusterVersion');
   }
 }

@@ -7,7 +7,6 @@
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
-import { planMigrations } from '../../store/database/migrations.ts';
 import { encodeFact } from '../../store/facts.ts';
 import { type MoveRepair, planMoveRepair } from '../../store/moves/interrupted-moves.ts';
 import { Queries } from '../../store/queries.ts';
@@ -18,7 +17,6 @@ const MOVES_FILE = 'moves.json';
 
 export interface RepairParts extends Pick<CopyOptions, 'clock' | 'logger'> {
   readonly storage: { readonly disk: Disk };
-  readonly formatLevel: number;
 }
 
 /** Replaces the repairs that an earlier attempt of the restore has stored. */
@@ -48,7 +46,7 @@ async function carryOut(files: CopyFiles, repair: MoveRepair, parts: RepairParts
   const { address, home } = repair;
   try {
     const facts = planMoveRepair(new Queries(database), repair, parts.clock.wallMs());
-    for (const fact of [...planMigrations(database.schemaVersion, parts.formatLevel), ...facts]) {
+    for (const fact of facts) {
       const { kind, payload } = encodeFact(fact);
       files.log.append(kind, payload);
     }

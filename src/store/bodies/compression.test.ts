@@ -2,20 +2,21 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
 import { runToEnd } from '../../base/async/turns.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { MIB } from '../../base/units.ts';
 import { Database } from '../database/database.ts';
+import { SCHEMA_VERSION_WITH_FRAMES } from '../database/migrations.ts';
 import { digestApplied } from '../digest.ts';
 import { decodeFact } from '../facts.ts';
-import { FRAME_BYTES } from '../limits.ts';
+import { FRAME_BYTES, PIECE_SIZES } from '../limits.ts';
 import { checkRows } from '../maintenance/check-database.ts';
 import { defragmentOnline, type OnlineCopy, type OnlineStore } from '../maintenance/defragment-online.ts';
 import { bodiesOfPack, describePacks } from '../maintenance/describe-copy.ts';
 import { Queries } from '../queries.ts';
 import { Replayer } from '../replay.ts';
 import { denseText, halvingText } from '../testing/filler-text.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
 import type { MemoryPacks } from '../testing/memory-packs.ts';
+import { UNCOMPRESSED } from '../testing/mount-store.ts';
+import { activated, asOldData, inUnframedPieces } from '../testing/old-data.ts';
 import {
   makeMailbox,
   makeWorld,
@@ -38,13 +39,21 @@ const MAIL = ['short', halvingText(1, 5_000), denseText(2, 5_000), halvingText(3
   mailOf,
 );
 
-/** Without `isMigrated` its schema has no frames yet. */
-async function worldWith(mail: readonly Buffer[], { formatLevel = neededLevel.compression, isMigrated = true } = {}) {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel }), packBytes: 200_000 });
-  if (isMigrated) await world.store.migrate();
+async function worldWith(mail: readonly Buffer[], pieceSizes = PIECE_SIZES) {
+  const world = makeWorld({ pieceSizes, packBytes: 200_000 });
   const { inbox } = await makeMailbox(world.store, ADA);
   for (const [index, bytes] of mail.entries()) await world.store.deliver(newDelivery(index, [ADA], { bytes }));
   return { ...world, inboxId: inbox.id };
+}
+
+/** Its schema has no frames yet. */
+async function oldWorldWith(mail: readonly Buffer[]): Promise<World> {
+  const schemaVersion = SCHEMA_VERSION_WITH_FRAMES - 1;
+  return asOldData(await worldWith(mail, UNCOMPRESSED), {
+    schemaVersion,
+    rewrite: (fact) => inUnframedPieces(fact),
+    packBytes: 200_000,
+  });
 }
 
 function assertHolds({ database, packs }: OnlineStore, mail: readonly Buffer[]): void {
@@ -68,19 +77,6 @@ test('compression: mail of every size: shrinks in the log and in the packs, and 
   const replayed = rebuild(world);
   assertHolds(replayed, MAIL);
   assert.equal(replayed.digest, digestApplied(world.database).sha256);
-});
-
-test('compression: below its format level, also with the schema of a restored backup: nothing is compressed', async () => {
-  const formatLevel = neededLevel.compression - 1;
-  assert.ok(packBytes(await worldWith(MAIL, { formatLevel })) > MAIL_BYTES);
-  const { store, database } = await worldWith([]);
-  await store.commitDatabase();
-  const restored = makeWorld({
-    image: database.connection.serialize(),
-    journal: new MemoryJournal({ epoch: 2, formatLevel }),
-  });
-  await restored.store.deliver(newDelivery(1, [ADA], { bytes: mailOf('x'.repeat(5_000)) }));
-  assert.ok(packBytes(restored) > 5_000);
 });
 
 test('compression: the records of a quarantined tail: give the logical bytes back', async () => {
@@ -171,9 +167,9 @@ const convert = (store: OnlineStore, device: MemoryPacks, afterStep = () => Prom
   defragmentOnline(onlineCopy(store, device, afterStep), { compress: true });
 
 test('conversion: old mail: is refused before the schema has frames, then shrinks once, and the digest stays', async () => {
-  const world = await worldWith(MAIL, { isMigrated: false });
-  await assert.rejects(convert(world, world.device), { code: 'FormatLevelTooLow' });
-  await world.store.migrate();
+  const old = await oldWorldWith(MAIL);
+  await assert.rejects(convert(old, old.device), { code: 'FormatLevelTooLow' });
+  const world = activated(old);
   const [digest, before] = [digestApplied(world.database).sha256, packBytes(world)];
   const result = await convert(world, world.device);
   await world.store.commitDatabase(async () => true);
@@ -188,8 +184,7 @@ test('conversion: old mail: is refused before the schema has frames, then shrink
 
 test('conversion: the disk fills up in the middle of a message: stops, releases the written part, and continues later', async () => {
   const mail = MAIL.slice(4);
-  const world = await worldWith(mail, { isMigrated: false });
-  await world.store.migrate();
+  const world = activated(await oldWorldWith(mail));
   const before = packBytes(world);
   const copy = onlineCopy(world, world.device, async () => undefined);
   const freeBytes = async () => (packBytes(world) > before + FRAME_BYTES ? MIB : 10 * MIB);
@@ -204,8 +199,7 @@ test('conversion: the disk fills up in the middle of a message: stops, releases 
 });
 
 test('conversion: a damaged message: is not sealed into frames, and stays where it is', async () => {
-  const world = await worldWith(MAIL.slice(3, 4), { isMigrated: false });
-  await world.store.migrate();
+  const world = activated(await oldWorldWith(MAIL.slice(3, 4)));
   world.device.damage(1, 1_000);
   const { compressedBodies, damagedBodies } = await convert(world, world.device);
   assert.deepEqual([compressedBodies, damagedBodies], [0, 1]);
@@ -217,9 +211,8 @@ test('conversion: the copy steps down after any step, before its first commit: a
   // The second message is in the pack that grows.
   const mail = MAIL.slice(2, 4).toReversed();
   for (let cutAt = 1, hasEnded = false; !hasEnded; cutAt++) {
-    const world = await worldWith(mail, { isMigrated: false });
+    const world = activated(await oldWorldWith(mail));
     const { database, packs, store } = world;
-    await store.migrate();
     await store.commitDatabase();
     let steps = 0;
     await convert(world, world.device, async () => {
@@ -236,8 +229,7 @@ test('conversion: the copy steps down after any step, before its first commit: a
 test('conversion: the power fails after any step: all mail is there, and the next run converts the rest', async () => {
   const mail = MAIL.slice(0, 4);
   for (let limit = 1, hasEnded = false; !hasEnded; limit++) {
-    const world = await worldWith(mail, { isMigrated: false });
-    await world.store.migrate();
+    const world = activated(await oldWorldWith(mail));
     await world.store.commitDatabase();
     let [image, steps] = [world.database.connection.serialize(), 0];
     const checkpoint = async (): Promise<boolean> => {

@@ -11,22 +11,13 @@ import { UidSet } from '../../mail/uid-set.ts';
 import { Database } from '../database/database.ts';
 import { BODY_PIECE_BYTES } from '../limits.ts';
 import { digestCopy } from '../maintenance/copy-digest.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
 import { MemoryPacks } from '../testing/memory-packs.ts';
-import {
-  makeMailbox,
-  makeWorld,
-  messageBytes,
-  newDelivery,
-  newMessage,
-  SIGNATURE,
-  type World,
-} from '../testing/store-world.ts';
+import { activated, asFirstRelease, asOldData } from '../testing/old-data.ts';
+import { makeMailbox, makeWorld, messageBytes, newDelivery, newMessage, SIGNATURE } from '../testing/store-world.ts';
 import { Contents, headEntry, headStructure, readHeadEntry, type StoredBody } from './contents.ts';
 import { Packs } from './packs.ts';
 
 const NO_SOURCE = { sender: null, trace: null };
-const atLevel = (formatLevel: number): World => makeWorld({ journal: new MemoryJournal({ formatLevel }) });
 
 function stored(fields: Buffer, body: Buffer): { contents: Contents; packs: Packs } {
   const packs = new Packs(new MemoryPacks());
@@ -63,19 +54,17 @@ test('contents: any head and body: every range, the size and the checksum are th
   );
 });
 
-test('contents: what was found out about the sender: shown from format level 3 on', async () => {
+test('contents: what was found out about the sender: is shown', async () => {
   const trace = encodeTrace({ received: 'from a by b', names: new Map(), results: 'example.test; spf=pass' });
-  for (const level of [2, 3]) {
-    const { store } = atLevel(level);
-    const { inbox } = await makeMailbox(store, 'anna@example.test');
-    await store.deliver(newDelivery(1, ['anna@example.test'], { trace }));
-    const shown = store.body(store.message(inbox.id, 1)?.bodyId ?? 0).toString();
-    assert.equal(shown.includes('\r\nAuthentication-Results: example.test; spf=pass\r\nReceived: '), level === 3);
-  }
+  const { store } = makeWorld();
+  const { inbox } = await makeMailbox(store, 'anna@example.test');
+  await store.deliver(newDelivery(1, ['anna@example.test'], { trace }));
+  const shown = store.body(store.message(inbox.id, 1)?.bodyId ?? 0).toString();
+  assert.ok(shown.includes('\r\nAuthentication-Results: example.test; spf=pass\r\nReceived: '));
 });
 
 test('contents: spam: goes into the folder Junk, and says why; without such a folder into the inbox', async () => {
-  const { store } = atLevel(3);
+  const { store } = makeWorld();
   const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
   const deliver = async (id: number, spam: string) => {
     const trace = encodeTrace({ received: 'from a by b', names: new Map(), spam });
@@ -101,7 +90,7 @@ test('contents: a message too long to be kept in memory: its pieces are those of
 });
 
 test('contents: a long message is read into memory of the caller: as much as there is room for, and no more than there is', async () => {
-  const { store } = atLevel(2);
+  const { store } = makeWorld();
   const { inbox } = await makeMailbox(store, 'anna@example.test');
   const lines = Array.from({ length: 300_000 }, (_, index) => `line ${index}\r\n`);
   const bytes = Buffer.from(`\r\n${lines.join('')}`);
@@ -141,8 +130,8 @@ test('contents: a head in a pack: says which body follows; what is no head is no
     assert.equal(readHeadEntry(Buffer.from(text)), undefined);
 });
 
-test('a delivery from format level 2 on: one instance of the message, and for each recipient the fields of his delivery before it', async () => {
-  const { store, database } = atLevel(2);
+test('a delivery: one instance of the message, and for each recipient the fields of his delivery before it', async () => {
+  const { store, database } = makeWorld();
   const ann = await makeMailbox(store, 'ann@example.test');
   const bob = await makeMailbox(store, 'bob@example.test');
   await store.deliver(newDelivery(1, ['Ann@Example.test', 'bob@example.test']));
@@ -167,7 +156,7 @@ test('a delivery from format level 2 on: one instance of the message, and for ea
 });
 
 test('a delivery to a mailbox by another name: Delivered-To says the name that the envelope had', async () => {
-  const { store } = atLevel(2);
+  const { store } = makeWorld();
   const ann = await makeMailbox(store, 'ann@example.test');
   const names = new Map([['ann@example.test', 'ann+shop@example.test']]);
   await store.deliver(newDelivery(1, ['ann@example.test'], { trace: encodeTrace({ received: 'from shop', names }) }));
@@ -176,7 +165,7 @@ test('a delivery to a mailbox by another name: Delivered-To says the name that t
 });
 
 test('a message with a head is copied to another mailbox, and the first one is gone: the copy stays as it was', async () => {
-  const { store, database } = atLevel(2);
+  const { store, database } = makeWorld();
   const ann = await makeMailbox(store, 'ann@example.test');
   const bob = await makeMailbox(store, 'bob@example.test');
   for (const { mailbox } of [ann, bob]) await store.settings.setLimits(mailbox.id, { retentionMs: 0 });
@@ -197,39 +186,34 @@ test('a message with a head is copied to another mailbox, and the first one is g
 });
 
 test('what a client puts into a folder: gets nothing before it', async () => {
-  const { store } = atLevel(2);
+  const { store } = makeWorld();
   const { inbox } = await makeMailbox(store, 'ann@example.test');
   await store.append(inbox.id, [newMessage('mine')]);
   assert.deepEqual(store.body(store.message(inbox.id, 1)?.bodyId ?? 0), messageBytes('mine'));
 });
 
-test('format level 1: deliveries are recorded and shown as the first release does; what is there stays when the level rises', async () => {
-  const world = atLevel(1);
-  const { store, journal, database } = world;
-  const { inbox } = await makeMailbox(store, 'ann@example.test');
-  await store.deliver(newDelivery(1, ['ann@example.test']));
-  assert.equal(journal.records.at(-1)?.kind, 8);
-  await store.commitDatabase();
-  const image = database.connection.serialize();
-  assert.equal(schemaOf(database), 3, 'a host with the first release can still be seeded from it');
+test('contents: a delivery that the first release has recorded: is shown without a head, also beside new mail', async () => {
+  const today = makeWorld();
+  const { inbox } = await makeMailbox(today.store, 'ann@example.test');
+  await today.store.deliver(newDelivery(1, ['ann@example.test']));
+  const old = asOldData(today, { schemaVersion: 3, rewrite: asFirstRelease });
+  assert.deepEqual([old.journal.records.at(-1)?.kind, schemaOf(old.database)], [8, 3]);
 
-  const raised = new MemoryJournal({ epoch: 2, formatLevel: 2 });
-  const later = makeWorld({ journal: raised, image });
-  assert.deepEqual(later.database.appliedLsn, database.appliedLsn);
-  for (const { pack, length } of world.device.list()) later.device.append(pack, 0, world.device.read(pack, 0, length));
-  await later.store.deliver(newDelivery(2, ['ann@example.test']));
-  const shown = later.store.messages(inbox.id, 1, 9, 9).map(({ bodyId }) => later.store.body(bodyId).toString());
+  const { store } = activated(old);
+  await store.deliver(newDelivery(2, ['ann@example.test']));
+  const shown = store.messages(inbox.id, 1, 9, 9).map(({ bodyId }) => store.body(bodyId).toString());
   assert.equal(shown[0], messageBytes('delivery 1').toString());
   assert.match(shown[1] ?? '', /^Return-Path: <sender@example\.test>\r\nDelivered-To: ann@/);
-  assert.equal(schemaOf(later.database), 4, 'a program that would leave out the heads refuses it');
-  later.database.rollback();
-  later.database.commit();
-  assert.equal(schemaOf(later.database), 3, 'what was not committed was not said either');
+
+  const { database } = asOldData(today, { schemaVersion: 3 });
+  assert.equal(schemaOf(database), 4, 'a head raises the version of a database without migrations');
+  database.rollback();
+  assert.equal(schemaOf(database), 3, 'what was not committed was not said either');
 });
 
 test('copies compared: a head or a shared body that differs is noticed', async () => {
   const digestOf = async (trace: string, text: string): Promise<string> => {
-    const { store, database } = atLevel(2);
+    const { store, database } = makeWorld();
     await makeMailbox(store, 'ann@example.test');
     const bytes = Buffer.from(`Subject: ${text}\r\n\r\n`);
     await store.deliver(newDelivery(1, ['ann@example.test'], { trace, bytes }));

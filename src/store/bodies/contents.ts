@@ -1,5 +1,5 @@
 /**
- * A message as readers see it: the accepted bytes, which all recipients share, preceded from format level 2 by a *head*
+ * A message as readers see it: the accepted bytes, which all recipients share, and a *head* before them, if it has one,
  * with the recipient's trace fields (mail/transit/trace-header.ts). Sizes, ranges, offsets and checksums cover both. No
  * other code returns a message's bytes, so no reader can forget the head.
  *

@@ -1,4 +1,5 @@
 /** Large messages in pieces: whole or not there, whatever comes between. */
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,9 +16,11 @@ import { checkRows } from '../maintenance/check-database.ts';
 import { checkSums } from '../maintenance/check-sums.ts';
 import { defragment } from '../maintenance/defragment.ts';
 import { Replayer } from '../replay.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
 import { MemoryPacks } from '../testing/memory-packs.ts';
+import { UNCOMPRESSED } from '../testing/mount-store.ts';
+import { asOldData, inUnframedPieces } from '../testing/old-data.ts';
 import {
+  assertBodiesReadable,
   makeMailbox,
   makeWorld,
   newDelivery,
@@ -28,12 +31,13 @@ import {
   type World,
 } from '../testing/store-world.ts';
 import { Packs } from './packs.ts';
+import { pieceKinds } from './piece-facts.ts';
 
 const SIZES = { wholeBytes: 300, pieceBytes: 128, underWayBytes: 1_024 };
 const ADA = 'ada@example.test';
 
 function worldOf(seed = 1): World {
-  return makeWorld({ seed, journal: new MemoryJournal({ formatLevel: 4 }), pieceSizes: SIZES });
+  return makeWorld({ seed, pieceSizes: SIZES });
 }
 
 function kindsOf({ journal }: World): string[] {
@@ -105,13 +109,6 @@ test('a large message that nobody takes does not come at all', async () => {
   assert.equal(world.journal.records.length, before);
 });
 
-test('below the format level that hosts need for it, a large message is one record', async () => {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 3 }), pieceSizes: SIZES });
-  await makeMailbox(world.store, ADA);
-  await world.store.deliver(newDelivery(1, [ADA], { bytes: newMessage('x'.repeat(1_000)).bytes }));
-  assert.deepEqual(kindsOf(world), ['MailboxCreated', 'MessageDelivered']);
-});
-
 test('the journal refuses in the middle of a large message: nothing of it is seen, and the next one is whole', async () => {
   const world = worldOf();
   const { inbox } = await makeMailbox(world.store, ADA);
@@ -169,19 +166,28 @@ async function replayWithStops({ journal }: World, random: SeededRandom): Promis
   await replayer.commitDatabase();
   checkWhole(database);
   const packs = new Packs(device, 4_096);
-  const bodies = database.connection.prepare('SELECT id, pack, position, size_bytes, crc32 FROM body').all();
-  for (const row of bodies) {
-    const [bodyId, pack, position, sizeBytes, crc32] = Object.values(row).map(Number) as [
-      number,
-      number,
-      number,
-      number,
-      number,
-    ];
-    assert.equal(packs.read({ bodyId, pack, position, sizeBytes, crc32 }).length, sizeBytes);
-  }
+  assertBodiesReadable({ database, packs });
   return digestApplied(database).sha256;
 }
+
+test('pieces without frames, as an old log has them: a copy that is stopped after any record ends whole', async () => {
+  const today = makeWorld({ pieceSizes: UNCOMPRESSED });
+  const { inbox } = await makeMailbox(today.store, ADA);
+  const messages = [100, 900, 1_500, 4_000].map((length) => newMessage('y'.repeat(length)));
+  for (const message of messages) await today.store.append(inbox.id, [message]);
+  const old = asOldData(today, { schemaVersion: 18, rewrite: (fact) => inUnframedPieces(fact, SIZES) });
+  assert.ok(old.journal.records.some(({ kind }) => kind === pieceKinds.MessagePiece.kind));
+  assert.deepEqual(
+    old.store.messages(inbox.id, 1, 9, 9).map(({ bodyId }) => old.store.body(bodyId)),
+    messages.map(({ bytes }) => bytes),
+  );
+  for (let seed = 1; seed <= 6; seed++)
+    assert.equal(
+      await replayWithStops(old, new SeededRandom(seed)),
+      digestApplied(old.database).sha256,
+      `seed ${seed}`,
+    );
+});
 
 test('a copy that is defragmented while a large message comes: goes on with it', async () => {
   const world = worldOf();

@@ -10,7 +10,6 @@
 import { Mutex } from '../../base/async/mutex.ts';
 import { BYTES_PER_TURN, runToEnd } from '../../base/async/turns.ts';
 import { crc32 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { type RemoteBytes, sizeOf } from '../../mail/transit/delivery.ts';
@@ -39,7 +38,6 @@ type Port = Omit<ChangePort, 'bringIn' | 'record'>;
 
 /** The part of the ChangeRecorder that is used here. */
 interface Recorder {
-  readonly writesFrames: boolean;
   admitRepeat(): void;
   record(facts: readonly Fact[], prepared?: PreparedFrames): number;
 }
@@ -67,20 +65,17 @@ export class LargeMessages {
     this.#sizes = sizes;
   }
 
-  /** Records the facts of `plan`, which may carry `messages`. Problem('FormatLevelTooLow') for an incomplete one. */
+  /** Records the facts of `plan`, which may carry `messages`. */
   async bringIn<T>(messages: readonly Incoming[], plan: (state: PlanContext) => Plan<T>): Promise<T> {
-    const hasRemote = messages.some(({ remote }) => remote !== undefined);
-    const isAllowed = this.#port.state().formatLevel >= neededLevel.pieces;
-    if (hasRemote && !isAllowed) throw levelTooLow();
     const prepared = this.#isLongBatch(messages) ? await this.#prepare(messages) : undefined;
-    if (!isAllowed || !messages.some((message) => this.#isLarge(message)))
+    if (!messages.some((message) => this.#isLarge(message)))
       return this.#port.change((state) => this.#take(plan(state), prepared));
     return this.#mutex.run(() => this.#inPieces(messages, plan, prepared));
   }
 
   /** Whether compressing these messages in the step that records them would block the thread for too long. */
   #isLongBatch(messages: readonly Incoming[]): boolean {
-    if (messages.length < 2 || !this.#recorder.writesFrames) return false;
+    if (messages.length < 2) return false;
     return messages.reduce((sum, each) => sum + (this.#isLarge(each) ? 0 : each.bytes.length), 0) > BYTES_PER_TURN;
   }
 
@@ -168,9 +163,8 @@ export class LargeMessages {
     if (seen !== checksum) throw notAsAnnounced();
   }
 
-  /** Turns each piece of one message into a frame, which is valid until the next call, or leaves all as they are. */
+  /** Turns each piece of one message into a frame, which is valid until the next call. */
   #encoderFor(message: LogicalMessage): (bytes: Buffer) => Pick<FactOf<'MessagePiece'>, 'bytes' | 'storedOffset'> {
-    if (!this.#recorder.writesFrames) return (bytes) => ({ bytes });
     const writer = new FrameWriter(message, this.#sizes.pieceBytes);
     const memory = Buffer.allocUnsafeSlow(writer.roomFor(1));
     return (bytes) => ({ storedOffset: writer.storedBytes, bytes: writer.write(bytes, memory) });
@@ -195,9 +189,4 @@ function overtaken(): Problem {
 
 function notAsAnnounced(): Problem {
   return new Problem('Malformed', 'Cannot store the message: its data does not match the announced size or checksum.');
-}
-
-function levelTooLow(): Problem {
-  const state = `the cluster writes at a format level below ${neededLevel.pieces}`;
-  return new Problem('FormatLevelTooLow', `Cannot take a message in pieces: ${state}. Send it as a whole.`);
 }

@@ -4,7 +4,6 @@
  * piece.
  */
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 
 const fields = {
   /** Nobody goes on with messages that came in pieces before, and that no record has brought in. */
@@ -18,10 +17,10 @@ const fields = {
   bytes: b.bytes,
 };
 
-export const pieceKinds = { MessagePiece: { kind: 70, level: neededLevel.pieces, fields } };
+export const pieceKinds = { MessagePiece: { kind: 70, fields } };
 
 /** `bytes` is a frame (frames.ts), and after the last one the frame table. `storedOffset` counts the stored bytes. */
-export const framedPiece = { kind: 71, level: neededLevel.compression, fields: { storedOffset: b.varint, ...fields } };
+export const framedPiece = { kind: 71, fields: { storedOffset: b.varint, ...fields } };
 
 /** Stands for the bytes of a message that came in pieces: no mail begins with a NUL. */
 export const CAME_IN_PIECES = Buffer.of(0);

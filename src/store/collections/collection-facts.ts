@@ -1,13 +1,11 @@
 /** The records about the objects of a collection (removed-names.ts, object-rows.ts). The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { id } from '../database/fact-fields.ts';
 
 export const collectionKinds = {
   /** The objects get consecutive positions from `position` on. The rows before `keptFrom` are removed. */
   ObjectNamesKept: {
     kind: 236,
-    level: neededLevel.calendars,
     fields: {
       folderId: id,
       position: b.varint,
@@ -18,7 +16,6 @@ export const collectionKinds = {
   /** The messages that follow the folder's last indexed one. `entry` is JSON, or empty if the message is no object. */
   ObjectsIndexed: {
     kind: 237,
-    level: neededLevel.storedObjectIndex,
     fields: { folderId: id, messages: b.list(b.struct({ uid: b.varint, entry: b.string })) },
   },
 };

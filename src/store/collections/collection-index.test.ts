@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { runToEnd } from '../../base/async/turns.ts';
-import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { DEFAULT_CALENDAR } from '../../mail/collection-names.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
@@ -10,11 +9,13 @@ import { MAX_UID } from '../../mail/limits.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { digestApplied } from '../digest.ts';
+import type { Folder, Mailbox } from '../mail-types.ts';
 import { recount } from '../maintenance/repair-rows.ts';
-import { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
+import { mountStore } from '../testing/mount-store.ts';
+import { asOldData, without } from '../testing/old-data.ts';
 import { move } from '../testing/store-moves.ts';
-import { makeMailbox, makeWorld, newMessage, rebuild } from '../testing/store-world.ts';
+import { makeMailbox, makeWorld, newMessage, rebuild, type World } from '../testing/store-world.ts';
 import type { CollectionIndex } from './collection-index.ts';
 import { newestFirst, type ObjectEntry, readEntry } from './object-entry.ts';
 import { type NewObject, printObject } from './object-message.ts';
@@ -24,12 +25,21 @@ function eventOf(uid: string, startMs: number, isMarked = false): NewObject {
   return { uid, text: `${uid} ${startMs}`, subject: uid, summary, ...(isMarked && { scheduling: { untouched: '1' } }) };
 }
 
-async function story(formatLevel = HIGHEST_LEVEL) {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel }), packBytes: 1 << 20 });
+async function story() {
+  const world = makeWorld({ packBytes: 1 << 20 });
+  const { mailbox } = await makeMailbox(world.store, 'anna@example.test');
+  const { folder } = await world.store.collections.create(mailbox.id, DEFAULT_CALENDAR);
+  return storyIn(world, mailbox, folder);
+}
+
+/** As a database or a backup from before the table has it. */
+function withoutTable({ world, mailbox, folder }: Story): Story {
+  const old = asOldData(world, { schemaVersion: 29, rewrite: without('ObjectsIndexed'), packBytes: 1 << 20 });
+  return storyIn(old, mailbox, folder);
+}
+
+function storyIn(world: World, mailbox: Mailbox, folder: Folder) {
   let { store } = world;
-  await store.migrate();
-  const { mailbox } = await makeMailbox(store, 'anna@example.test');
-  const { folder } = await store.collections.create(mailbox.id, DEFAULT_CALENDAR);
   const index = (): CollectionIndex => runToEnd(store.collections.index(folder));
   return {
     world,
@@ -45,10 +55,9 @@ async function story(formatLevel = HIGHEST_LEVEL) {
       return store.append(folder.id, [newMessage('', { bytes, structure: parseMessage(bytes) })]);
     },
     /** Nothing in memory is left. */
-    remount: (level = formatLevel): void => {
-      Object.assign(world.journal, { formatLevel: level });
+    remount: (): void => {
       world.packs.returnTo(world.database.tally);
-      store = new StorageGroup({ ...world, random: new SeededRandom(2) });
+      store = mountStore({ ...world, random: new SeededRandom(2) });
     },
     /** The bodies that `use` reads. */
     readsOf: async (use: () => unknown): Promise<number> => {
@@ -62,7 +71,7 @@ async function story(formatLevel = HIGHEST_LEVEL) {
   };
 }
 
-type Story = Awaited<ReturnType<typeof story>>;
+type Story = ReturnType<typeof storyIn>;
 
 /** The last two differ only in what SQLite cannot store as text. */
 const NAMES = ['a', 'b\0"', 'c\ud800', 'c\ud801'];
@@ -114,10 +123,9 @@ const step = fc.record({
   isMarked: fc.boolean(),
 });
 
-test('collection index: any mix of stored and unstored messages, at either level: it equals the headers', async () => {
-  const levels = fc.constantFrom(neededLevel.calendars, HIGHEST_LEVEL, HIGHEST_LEVEL);
-  const property = fc.asyncProperty(levels, fc.array(step, { minLength: 10, maxLength: 30 }), async (level, steps) => {
-    const the = await story(level);
+test('collection index: any mix of stored and unstored messages, also in an old backup: it equals the headers', async () => {
+  const property = fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 30 }), async (steps) => {
+    const the = await story();
     for (const { kind, name, uid, number, isMarked } of steps) {
       const [store, event, revision] = [the.store(), eventOf(uid, number, isMarked), the.world.clock.nowMs + number];
       const uids = store.uids(the.folder.id);
@@ -133,11 +141,13 @@ test('collection index: any mix of stored and unstored messages, at either level
           await store.expunge(the.folder.id, one);
         },
         store: () => store.collections.indexer.catchUp(),
-        remount: () => the.remount(isMarked ? HIGHEST_LEVEL : the.world.journal.formatLevel),
+        remount: () => the.remount(),
       };
       await actions[kind]();
       check(the, the.index());
     }
+    const old = withoutTable(the);
+    check(old, old.index());
     assert.equal(rebuild(the.world).digest, digestApplied(the.world.database).sha256);
   });
   await fc.assert(property, { numRuns: 25 });
@@ -161,21 +171,19 @@ test('collection index: the first requests after a mount: they read no object', 
 });
 
 test('collection index: after an upgrade, a repair and a move: it is stored without a request', async () => {
-  const the = await story(neededLevel.calendars);
-  for (let number = 0; number < 60; number++) await the.write(`e${number}`, eventOf(`u${number}`, number));
-  await the.store().collections.indexer.catchUp();
+  const today = await story();
+  for (let number = 0; number < 60; number++) await today.write(`e${number}`, eventOf(`u${number}`, number));
+  const the = withoutTable(today);
   assert.equal(the.world.database.has('collection_object'), false);
   for (const cause of ['upgrade', 'repair']) {
     if (cause === 'repair') recount(the.world.database.connection);
-    the.remount(HIGHEST_LEVEL);
-    await the.store().migrate();
+    the.remount();
     assert.equal(await the.readsOf(() => the.store().collections.indexer.catchUp()), 60, cause);
-    the.remount(HIGHEST_LEVEL);
+    the.remount();
     assert.equal(await the.readsOf(the.index), 0, cause);
     check(the, the.index());
   }
-  const { store: there } = makeWorld({ journal: new MemoryJournal({ epoch: 2, formatLevel: HIGHEST_LEVEL }), seed: 3 });
-  await there.migrate();
+  const { store: there } = makeWorld({ journal: new MemoryJournal({ epoch: 2 }), seed: 3 });
   await there.collections.indexer.catchUp();
   await move(the.store(), there, the.mailbox.guid);
   await there.collections.indexer.catchUp();

@@ -2,7 +2,7 @@
  * The objects of one collection by name, UID and time, derived from the headers of its messages. The index is stored
  * (object-rows.ts), so a request reads only the entries that it needs. Messages after the last stored one are the
  * *tail*, whose headers are read on demand and kept in memory. So the index is right whatever has added messages, also
- * while writes are refused, and below the table's format level, where the tail is the whole collection.
+ * while writes are refused, and in a backup from before the table, where the tail is the whole collection.
  *
  * Several messages can have one name, after a restore or when the log ended in the middle of a change. The highest
  * revision counts, so an old version that comes back never replaces a newer one.

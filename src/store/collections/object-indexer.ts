@@ -1,9 +1,3 @@
-/**
- * Stores the index entries of messages that no change of a collection has indexed (collection-index.ts): those from
- * before the table's format level, and those that a move, an undelete or a repair has brought. No reader waits for it.
- * Each step is one record, so copies stay equal and an interruption does no harm.
- */
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { collectionOf, PENDING_FOLDER } from '../../mail/collection-names.ts';
 import { MAX_UID } from '../../mail/limits.ts';
@@ -47,8 +41,8 @@ export class ObjectIndexer {
   /** Call it every second. A concurrent call does nothing. Throws the journal's Problems. */
   async catchUp(): Promise<void> {
     const port = this.#port;
-    const { formatLevel, tally, queries } = port.state();
-    if (this.#isRunning || formatLevel < neededLevel.storedObjectIndex || !queries.objects.isAvailable) return;
+    const { tally } = port.state();
+    if (this.#isRunning) return;
     this.#scan ??= { nextId: 1, endId: tally.nextFolderId, found: [] };
     const scan = this.#scan;
     const hasWork = (): boolean => this.#due.size > 0 || scan.found.length > 0 || scan.nextId < scan.endId;

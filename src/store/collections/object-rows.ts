@@ -61,13 +61,9 @@ export class ObjectRows {
     this.#database = database;
   }
 
-  get isAvailable(): boolean {
-    return this.#database.has(TABLE);
-  }
-
-  /** The first UID after the folder's last row. It is the only query that works without the table. */
+  /** The first UID after the folder's last row. It is the only query that works on a backup without the table. */
   endUid(folderId: number): number {
-    return this.isAvailable ? Number(this.#value('lastUid', folderId)) + 1 : 1;
+    return this.#database.has(TABLE) ? Number(this.#value('lastUid', folderId)) + 1 : 1;
   }
 
   message(folderId: number, messageUid: number): ObjectRow | undefined {

@@ -3,7 +3,6 @@
  * too, in the same record, so it is applied to the calendar whichever copy or storage group has the mailbox by then.
  */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { PENDING_FOLDER } from '../../mail/collection-names.ts';
 import { findCalendarPart } from '../../mail/message/calendar-part.ts';
 import { isMaskedInvitation } from '../../mail/message/private-invitation.ts';
@@ -42,20 +41,18 @@ export class PendingFiler {
   readonly #isTnef: boolean;
   readonly #folders: ServerFolders;
 
-  constructor({ structure, trace, bytes }: Delivery, formatLevel: number, folders: ServerFolders) {
+  constructor({ structure, trace, bytes }: Delivery, folders: ServerFolders) {
     this.#folders = folders;
     // A masked invitation is delivered again if it returns from a copy's quarantine. It must not replace the details.
-    this.#isScheduling =
-      formatLevel >= neededLevel.calendars && isSchedulingMail(structure, trace) && !isMaskedInvitation(bytes);
-    this.#isTnef = formatLevel >= neededLevel.calendars && isTnefMail(structure, trace);
+    this.#isScheduling = isSchedulingMail(structure, trace) && !isMaskedInvitation(bytes);
+    this.#isTnef = isTnefMail(structure, trace);
   }
 
   /** Spam is left out, and so is a message that the owner's rules have discarded, or filed as junk or trash. */
   withPending(state: PlanContext, { mailbox, isJunk }: Landing, fate: Fate): Fate {
     if (!(this.#isScheduling || this.#isTnef) || isJunk) return fate;
     const isWanted = fate.filed.some(
-      ({ folder, isDeleted }) =>
-        folder.mailboxId === mailbox.id && !isDeleted && folder.specialUse !== '\\Junk' && !isTrash(folder),
+      ({ folder }) => folder.mailboxId === mailbox.id && folder.specialUse !== '\\Junk' && !isTrash(folder),
     );
     if (!isWanted) return fate;
     const { queries } = state;

@@ -6,7 +6,6 @@
  * deletion beside other work appends a marker. What follows only tidies up, and the next change does it if it is lost.
  */
 import { crc32 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { identityOf } from '../../mail/message/identity.ts';
@@ -98,14 +97,14 @@ export function planChange(
     ...planOldVersions(state, folder, index, { removed, deleted, markers }, change.isPurge === true),
     ...(concealed.length === 0 ? [] : [planHiddenRemoval(state, folder, runsOf(concealed))]),
     ...planSent(state, folder, sent, change.isAutomatic === true),
-    ...planIndex(state, folder, index, messages),
+    ...planIndex(folder, index, messages),
   ];
   return { facts, result: removed };
 }
 
 /** Rows have no gaps, so behind a tail the new messages wait for the background indexing. */
-function planIndex(state: PlanContext, folder: Folder, index: CollectionIndex, added: readonly NewMessage[]): Fact[] {
-  if (state.formatLevel < neededLevel.storedObjectIndex || index.tailLength > 0 || added.length === 0) return [];
+function planIndex(folder: Folder, index: CollectionIndex, added: readonly NewMessage[]): Fact[] {
+  if (index.tailLength > 0 || added.length === 0) return [];
   const messages = added.map(({ bytes }, at) => {
     const row = { uid: folder.uidNext + at, bodyId: 0, sizeBytes: bytes.length };
     return indexedMessage(

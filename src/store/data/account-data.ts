@@ -1,7 +1,6 @@
 /** The kinds of data that describe a mailbox's owner, who can access it, and who gets its mail (data-kind.ts). */
 
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { count, matching } from '../../base/wire/schemas.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { idFor } from '../delivery/further-recipients.ts';
@@ -115,7 +114,6 @@ export const settings: DataKind = {
   ...ONLY_MOVED,
   revoke: (state, { id }) => {
     const own = state.queries.settings.of(id);
-    if (state.formatLevel < neededLevel.revokedLists) return [];
     const kinds = [own.senderLists && 'SenderLists', own.publications && 'PublishedCalendars'] as const;
     const facts = planMailboxSettings(state, id, { ...own, senderLists: null, publications: null });
     // One record holds all settings, so the facts of the first revocation end both kinds.
@@ -192,7 +190,6 @@ export const sendingCounts: DataKind = {
       fields: {
         sentCounts: v.optional(v.array(v.strictObject({ fromMs: count, recipients: count, isRefused: v.boolean() }))),
       },
-      level: neededLevel.mailboxData,
       isSentLast: true,
       read: ({ queries }, { id }: Mailbox) => ({
         sentCounts: queries.sentCounts.of(id).map(({ mailboxId: _id, ...period }) => period),

@@ -29,8 +29,6 @@ type Values<F extends v.ObjectEntries> = Readonly<v.InferOutput<v.StrictObjectSc
 export interface Part<Owner, V = object> {
   /** The fields' names and schemas. A field that a released version does not know is optional. */
   readonly fields: v.ObjectEntries;
-  /** The format level from which the fields are sent. */
-  readonly level?: number;
   /** The data changes with every message, so it is sent only after the mailbox has left and cannot delay that. */
   readonly isSentLast?: boolean;
   read(source: DataSource, owner: Owner): V;

@@ -1,13 +1,11 @@
 /** A mailbox's JMAP uploads and call results (data-kind.ts, temporary/temporary-data.ts). */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { count, matching } from '../../base/wire/schemas.ts';
 import { TEMPORARY } from '../limits.ts';
 import type { Mailbox } from '../mail-types.ts';
 import { BY_MAILBOX, type DataKind, ONLY_MOVED, part } from './data-kind.ts';
 
 const hex = matching(/^[0-9a-f]{32}$/);
-const sentLast = { level: neededLevel.jmap, isSentLast: true };
 
 /** The mailbox is offline while its uploads are sent, so a move carries only the newest that fit a limit. */
 export const uploads: DataKind = {
@@ -15,7 +13,7 @@ export const uploads: DataKind = {
   tables: { upload: BY_MAILBOX, upload_chunk: BY_MAILBOX },
   move: {
     mailbox: part({
-      ...sentLast,
+      isSentLast: true,
       fields: {
         uploads: v.optional(
           v.array(v.strictObject({ uploadId: hex, userGuid: hex, untilMs: count, base64: v.string() })),
@@ -45,7 +43,7 @@ export const callResults: DataKind = {
   tables: { call_result: BY_MAILBOX },
   move: {
     mailbox: part({
-      ...sentLast,
+      isSentLast: true,
       fields: {
         callResults: v.optional(
           v.array(v.strictObject({ key: hex, position: count, untilMs: count, json: v.string() })),

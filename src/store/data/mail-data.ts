@@ -1,7 +1,6 @@
 /** The kinds of data that a mailbox's user sees in a mail program (data-kind.ts). */
 
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { count, matching } from '../../base/wire/schemas.ts';
 import { purgeSchema } from '../discovery/purge-rows.ts';
 import type { Fact } from '../facts.ts';
@@ -57,7 +56,6 @@ export const importedFolders: DataKind = {
   move: {
     mailbox: part({
       fields: { importedFolders: v.optional(v.array(importedFolder)) },
-      level: neededLevel.importedIds,
       read: ({ queries }, { id }: Mailbox) => ({
         importedFolders: queries.imported.ofMailbox(id).map((row) => {
           const { folderId, ...rest } = row;
@@ -94,7 +92,6 @@ export const messageAges: DataKind = {
   move: {
     folder: part({
       fields: { ages: v.optional(v.array(v.strictObject({ lastUid: count, ageMs: count }))) },
-      level: neededLevel.retention,
       isSentLast: true,
       read: ({ queries, mailboxState }, { id }: FolderPlace) => {
         const folder = queries.folderById(id);
@@ -121,7 +118,6 @@ export const purges: DataKind = {
   move: {
     mailbox: part({
       fields: { purges: v.optional(v.array(purgeSchema)) },
-      level: neededLevel.hiddenItems,
       read: ({ queries }, mailbox: Mailbox) => ({ purges: queries.purges.covering(mailbox) }),
       plan: ({ queries }, mailbox, { purges: moved = [] }) => {
         const known = new Set(queries.purges.covering(mailbox).map(({ criteria }) => JSON.stringify(criteria)));
@@ -162,7 +158,7 @@ export const subscriptions: DataKind = {
   revoke: null,
 };
 
-/** Below format level 8 the rights of single users refer to local ids, and end with a move. */
+/** A move carries the rights of `anyone` here, and those of single users in `grantedRights`. */
 export const folderRights: DataKind = {
   name: 'folder rights',
   // The rights on the mailbox's own folders are deleted with the folders.
@@ -196,7 +192,6 @@ export const grantedRights: DataKind = {
       fields: {
         grants: v.optional(v.array(v.strictObject({ guid: matching(/^[0-9a-f]{32}$/), address: text, rights: text }))),
       },
-      level: neededLevel.grantedRights,
       read: (source, { id }: FolderPlace) => ({
         grants: grantsOn(source, id).map(({ folderId: _id, ...each }) => each),
       }),

@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as v from 'valibot';
-import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { withActive, withScript } from '../../mail/sieve/script-set.ts';
 import { TABLES, type Table } from '../database/schema.ts';
@@ -13,17 +11,16 @@ import { MemoryJournal } from '../testing/memory-journal.ts';
 import { ANNA, BO, idOf, letter, outboxOf } from '../testing/rules-world.ts';
 import { move } from '../testing/store-moves.ts';
 import { makeMailbox, makeWorld, newMessage, type World } from '../testing/store-world.ts';
-import { MAILBOX_DATA, MOVED_FIELDS, PURGED_ROWS, STORAGE_GROUP_TABLES } from './mailbox-data.ts';
+import { MAILBOX_DATA, PURGED_ROWS, STORAGE_GROUP_TABLES } from './mailbox-data.ts';
 
 const LIMITS = { recipientsPerHour: 10, recipientsPerDay: 10 };
 const SCRIPT = 'require "vacation"; vacation "I am away.";';
 const DECLARED = MAILBOX_DATA.flatMap(({ tables }) => Object.keys(tables) as Table[]);
 
 /** It has Bo, whose data no operation on Anna's mailbox may touch. */
-async function worldOf(epoch: number, formatLevel = HIGHEST_LEVEL): Promise<World> {
-  const world = makeWorld({ seed: epoch, packBytes: 1 << 24, journal: new MemoryJournal({ epoch, formatLevel }) });
+async function worldOf(epoch: number): Promise<World> {
+  const world = makeWorld({ seed: epoch, packBytes: 1 << 24, journal: new MemoryJournal({ epoch }) });
   const { store } = world;
-  await store.migrate();
   await store.recentMarks.begin();
   const connector = { name: 'out', addressSpaces: ['*'], smartHosts: [], isEnabled: true };
   await store.outbox.settings.set('connector/out', Buffer.from(JSON.stringify(connector)));
@@ -55,26 +52,22 @@ async function fill(world: World): Promise<Mailbox> {
   await store.deliver(letter(1));
   await store.append(inbox.id, [newMessage('kept'), newMessage('deleted', { flags: FLAG_DELETED })]);
   await store.expunge(inbox.id);
-  if (store.formatLevel >= neededLevel.importedIds) {
-    const [folderId, old] = [store.folderByName(id, 'Sent')?.id ?? 0, { uidValidity: 7, uidNext: 9, highestModseq: 0 }];
-    await store.imported.begin(folderId, old);
-    await store.imported.append(folderId, [{ ...newMessage('old'), ids: { uid: 4, uidKind: 'old', uidl: 'old-4' } }]);
-    await store.imported.finish(folderId, { ...old, lastUid: 4, displaced: [] });
-  }
-  if (store.formatLevel >= neededLevel.jmap) {
-    await store.temporary.extendUpload(
-      { mailboxId: id, uploadId: 'c'.repeat(32), userGuid: mailbox.guid },
-      0,
-      Buffer.from('file'),
-    );
-    await store.temporary.storeResult(id, 'd'.repeat(32), '{}');
-  }
-  if (store.formatLevel >= neededLevel.jmap)
-    await store.submissions
-      .vacation(id)
-      .change(() => [{ id: 'singleton', text: 'Away', textBody: null, htmlBody: 'Away' }]);
-  if (store.formatLevel >= neededLevel.hiddenItems)
-    await store.discovery.beginPurge(mailbox.guid, { criteria: { from: 'phish.test' } });
+  const [folderId, old] = [store.folderByName(id, 'Sent')?.id ?? 0, { uidValidity: 7, uidNext: 9, highestModseq: 0 }];
+  await store.imported.begin(folderId, old);
+  await store.imported.append(folderId, [{ ...newMessage('old'), ids: { uid: 4, uidKind: 'old', uidl: 'old-4' } }]);
+  await store.imported.finish(folderId, { ...old, lastUid: 4, displaced: [] });
+  await store.temporary.extendUpload(
+    { mailboxId: id, uploadId: 'c'.repeat(32), userGuid: mailbox.guid },
+    0,
+    Buffer.from('file'),
+  );
+  await store.temporary.storeResult(id, 'd'.repeat(32), '{}');
+
+  await store.submissions
+    .vacation(id)
+    .change(() => [{ id: 'singleton', text: 'Away', textBody: null, htmlBody: 'Away' }]);
+
+  await store.discovery.beginPurge(mailbox.guid, { criteria: { from: 'phish.test' } });
   await store.setSubscribed(id, 'Junk', false);
   await settings.setRights(inbox.id, { granteeId: ANYONE, rights: 'lr' });
   await settings.setRights(store.folderByName(idOf(world, BO), 'Sent')?.id ?? 0, { granteeId: id, rights: 'lr' });
@@ -82,7 +75,7 @@ async function fill(world: World): Promise<Mailbox> {
   await settings.setAnnotations([{ place: { mailboxId: id, folderId: 0, owner: SHARED }, values }]);
   await recipients.forward(id, { to: 'anna@far.test', elsewhere: ['anna@far.test'], keepsCopy: true });
   await recipients.setLocked(id, true);
-  if (store.formatLevel >= neededLevel.signIn) await fillSignIn(world, id);
+  await fillSignIn(world, id);
   return mailbox;
 }
 
@@ -158,19 +151,6 @@ test('mailbox data: moved: the target has the same rows, the sending limit still
   assert.equal(outboxOf(there).length, 0);
   await there.store.deliver(letter(3, { sender: 'dora@elsewhere.test' }));
   assert.equal(outboxOf(there).length, 1);
-});
-
-test('mailbox data: below its format level a move sends only the fields that the previous release accepts', async () => {
-  const world = await worldOf(1, neededLevel.mailboxData - 1);
-  const { guid } = await fill(world);
-  await world.store.departing.leave(guid, world.store.departing.describe(guid).digest, 'there');
-  const { folders, ...fields } = world.store.departing.describe(guid).mailbox;
-  const released = `access address annotations createdMs credential displayName guid identity keepsCopy limits lockedMs
-    otherAddresses scripts settings subscriptions ties`;
-  assert.deepEqual(Object.keys(fields).sort(), released.split(/\s+/));
-  const ofFolder = 'annotations id modseq name rights specialUse uidValidity untoldFrom version';
-  assert.deepEqual(Object.keys(folders[0] ?? {}).sort(), ofFolder.split(' '));
-  v.parse(v.strictObject(MOVED_FIELDS.mailbox), fields);
 });
 
 test('mailbox data: sending and automatic replies during a move do not keep the mailbox from leaving', async () => {

@@ -88,16 +88,16 @@ function readParts<Owner>(parts: readonly Part<Owner>[], source: DataSource, own
   return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
 }
 
-function sentBy<Owner>(parts: readonly Part<Owner>[], { formatLevel }: PlanContext, hasLeft: boolean): Part<Owner>[] {
-  return parts.filter(({ level = 0, isSentLast = false }) => level <= formatLevel && (hasLeft || !isSentLast));
+function sentBy<Owner>(parts: readonly Part<Owner>[], hasLeft: boolean): Part<Owner>[] {
+  return parts.filter(({ isSentLast = false }) => hasLeft || !isSentLast);
 }
 
 export function describeMailboxData(state: PlanContext, mailbox: Mailbox, hasLeft: boolean): object {
-  return readParts(sentBy(MAILBOX_PARTS, state, hasLeft), state, mailbox);
+  return readParts(sentBy(MAILBOX_PARTS, hasLeft), state, mailbox);
 }
 
 export function describeFolderData(state: PlanContext, folder: FolderPlace, hasLeft: boolean): object {
-  return readParts(sentBy(FOLDER_PARTS, state, hasLeft), state, folder);
+  return readParts(sentBy(FOLDER_PARTS, hasLeft), state, folder);
 }
 
 export function planMailboxData(state: PlanContext, mailbox: Mailbox, moved: object): Fact[] {

@@ -1,6 +1,5 @@
 /** A mailbox's Sieve scripts, and what they remember from one message to the next (data-kind.ts). */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { count, matching } from '../../base/wire/schemas.ts';
 import { findScript, type ScriptSet, withActive, withScript } from '../../mail/sieve/script-set.ts';
@@ -82,7 +81,6 @@ export const scriptMarks: DataKind = {
           ),
         ),
       },
-      level: neededLevel.mailboxData,
       isSentLast: true,
       read: ({ queries }, { id }: Mailbox) => {
         const longest = queries.rules.marksOf(id).sort((one, other) => other.untilMs - one.untilMs);

@@ -1,6 +1,5 @@
 /** A mailbox's JMAP identities and submissions (data-kind.ts). */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { count } from '../../base/wire/schemas.ts';
 import type { Mailbox } from '../mail-types.ts';
 import { objectIn, planObjects } from '../submissions/object-list.ts';
@@ -16,7 +15,6 @@ export const sendingData: DataKind = {
   move: {
     mailbox: part({
       fields: { sendingRows: v.optional(v.array(row)) },
-      level: neededLevel.jmap,
       isSentLast: true,
       read: ({ queries }, { id }: Mailbox) => ({
         sendingRows: queries.sending

@@ -1,6 +1,5 @@
 /** Web sessions, the second factor and the link to an OpenID provider as a kind of mailbox data (data-kind.ts). */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { count } from '../../base/wire/schemas.ts';
 import type { Fact } from '../facts.ts';
 import type { Mailbox } from '../mail-types.ts';
@@ -32,7 +31,6 @@ export const signIn: DataKind = {
           v.strictObject({ issuer: text, subject: text, isRevoked: v.boolean(), createdMs: count }),
         ),
       },
-      level: neededLevel.signIn,
       isSentLast: true,
       read: ({ queries: { signIn: rows } }, { id }: Mailbox) => ({
         webSessions: rows.sessionsOf(id),

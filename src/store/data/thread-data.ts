@@ -1,6 +1,5 @@
 /** The links that put a mailbox's replies into their threads (data-kind.ts, emails/threads.ts). */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { list, matching } from '../../base/wire/schemas.ts';
 import { threadLimits } from '../emails/limits.ts';
 import { ThreadPlan } from '../emails/thread-plan.ts';
@@ -21,7 +20,6 @@ export const threadLinks: DataKind = {
   tables: { thread_key: BY_MAILBOX },
   move: {
     mailbox: part({
-      level: neededLevel.threadLinks,
       isSentLast: true,
       fields: { threadLinks: v.optional(list(v.strictTuple([hex, hex]), threadLimits.links)) },
       read: ({ queries }, { id }: Mailbox) => {
@@ -37,7 +35,6 @@ export const threadLinks: DataKind = {
 
 /** A key that has a thread id keeps it. */
 function planLinks(state: PlanContext, mailboxId: number, saved: Saved, settledBodyId?: number): Fact[] {
-  if (state.formatLevel < neededLevel.threadLinks) return [];
   const plan = new ThreadPlan(state.queries.threads, mailboxId);
   // Until the first pass has ended, messages that clients know may lack their rows.
   const mayLink = settledBodyId !== undefined || plan.state.phase === 'linking' || plan.state.settledBodyId === 0;

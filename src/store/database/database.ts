@@ -205,7 +205,7 @@ export class Database {
     return this.#schemaVersion;
   }
 
-  /** Before its migration, a table reads as if it had no rows. */
+  /** An active copy has all tables. Replay of an old log and readers of an old backup see a missing one as empty. */
   has(table: MigratedTable): boolean {
     return hasTable(this.#schemaVersion, table);
   }

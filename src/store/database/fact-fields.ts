@@ -4,7 +4,7 @@ import { MAX_UID } from '../../mail/limits.ts';
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { MAX_FLAGS } from '../limits.ts';
 
-/** A kind of record. It may be written from the cluster's format level `level` on, by default from the first. */
+/** A kind of record. One that the last release lacks has a `level`, below which the journal refuses it. */
 export interface Kind {
   readonly kind: number;
   readonly level?: number;

@@ -4,7 +4,6 @@
  */
 
 export interface Journal {
-  /** The format level at which the cluster writes (record-formats.ts). Default: the first. */
   readonly formatLevel?: number;
   /**
    * Called before a change is applied. Throws 'NotActive', or the temporary 'NotRedundant', 'DiskFull', 'LogBusy' or

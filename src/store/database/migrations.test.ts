@@ -1,51 +1,40 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import { digestApplied } from '../digest.ts';
 import { checkRows } from '../maintenance/check-database.ts';
 import { checkSums } from '../maintenance/check-sums.ts';
 import { recount } from '../maintenance/repair-rows.ts';
 import { salvage } from '../maintenance/salvage.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
-import { makeMailbox, makeWorld, newDelivery, rebuild, SIGNATURE, type World } from '../testing/store-world.ts';
+import { makeMailbox, makeWorld, newDelivery, rebuild, SIGNATURE } from '../testing/store-world.ts';
 import { Database } from './database.ts';
 import { DERIVED_TABLES, MIGRATED_TABLES, MIGRATIONS } from './migrations.ts';
 import { SCHEMA_VERSION } from './schema.ts';
 
 const LATEST = MIGRATIONS.at(-1)?.version;
-const worldAt = (formatLevel: number): World => makeWorld({ journal: new MemoryJournal({ formatLevel }) });
+const reopened = ({ connection }: Database) =>
+  new Database({ path: ':memory:', signature: SIGNATURE, image: connection.serialize() });
 
-test('migrations: below their format level: nothing is logged', async () => {
-  const { store, journal, database } = worldAt(neededLevel.migrations - 1);
-  await store.migrate();
-  assert.deepEqual([journal.records.length, database.schemaVersion], [0, SCHEMA_VERSION]);
-});
-
-test('migrations: at their level: each step is one record, replay gives the same, and the file opens again', async () => {
-  const world = worldAt(HIGHEST_LEVEL);
+test('migrations: a new storage group: each step is one record, replay gives the same, and the file opens again', async () => {
+  const world = makeWorld();
   const { store, journal, database } = world;
   await makeMailbox(store, 'anna@example.test');
-  await store.migrate();
-  await store.migrate();
   assert.equal(journal.records.length, 1 + MIGRATIONS.length);
   await store.deliver(newDelivery(1, ['anna@example.test']));
   assert.equal(rebuild(world).digest, digestApplied(database).sha256);
   await store.commitDatabase();
-  assert.equal(makeWorld({ image: database.connection.serialize() }).database.schemaVersion, LATEST);
+  assert.equal(reopened(database).schemaVersion, LATEST);
 });
 
 test('migrations: a step that was not committed: a rollback takes its tables away', async () => {
-  const { store, database } = worldAt(HIGHEST_LEVEL);
-  await store.migrate();
+  const { database } = makeWorld();
   database.rollback();
   assert.equal(database.has('account'), false);
-  assert.equal(makeWorld({ image: database.connection.serialize() }).database.schemaVersion, SCHEMA_VERSION);
+  assert.equal(reopened(database).schemaVersion, SCHEMA_VERSION);
 });
 
 test('migrations: every new table: its rows are digested, checked and salvaged', async () => {
-  const { store, database } = worldAt(HIGHEST_LEVEL);
+  const { store, database } = makeWorld();
   await makeMailbox(store, 'anna@example.test');
-  await store.migrate();
   await store.deliver(newDelivery(1, ['anna@example.test']));
   const { connection } = database;
   for (const [name, { key, columns }] of Object.entries(MIGRATED_TABLES)) {

@@ -1,8 +1,8 @@
 /**
  * The migrations that follow the first schema (schema.ts). A migration is a log record, so every copy applies it at the
- * same LSN, in a transaction that a rollback undoes. It is written only from its format level on: until
- * Set-ClusterVersion, a host may be downgraded to a version that would refuse the database. A new database also starts
- * with the first schema, because replay from zero must give the same database as a year of service.
+ * same LSN, in a transaction that a rollback undoes. An activation records the missing ones before the copy serves
+ * (replication/epoch-start.ts). A new database also starts with the first schema, because replay from zero must give
+ * the same database as a year of service.
  *
  * Checks, repair and digests take their tables from this list. They rely on two rules: a table is WITHOUT ROWID, and
  * its key begins with an integer. If that column is called `mailbox`, `folder` or `body`, the rows belong to that
@@ -10,7 +10,7 @@
  *
  * A released migration never changes, not even its white space: databases are compared with its text.
  */
-import { neededLevel } from '../../base/format-levels.ts';
+import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import type { FactOf } from '../facts.ts';
 import { checksumColumn, type TableShape, table } from './table.ts';
 
@@ -20,8 +20,11 @@ export const MEMBER_KEY = "iif(substr(address, 33, 1) = ' ', substr(address, 1, 
 export interface Migration {
   /** The schema version of a database after this migration. */
   readonly version: number;
-  /** The cluster's format level from which this migration is applied. */
-  readonly level: number;
+  /**
+   * For a migration that the last release lacks: the cluster's format level from which it is applied. Below that, a
+   * host may be downgraded to a version that would refuse the database.
+   */
+  readonly level?: number;
   readonly tables: readonly MigratedTable[];
   readonly sql: string;
 }
@@ -94,8 +97,7 @@ const created = (name: MigratedTable, columns: string): string =>
 export const SCHEMA_VERSION_WITH_OWN_TABLES = 10;
 /** The step that moves users' rights out of `folder_right` (sharing/granted-rights.ts). */
 export const SCHEMA_VERSION_WITH_GRANTED_RIGHTS = 16;
-export const SCHEMA_VERSION_WITH_RECIPIENT_GUIDS = 17;
-/** From this version on, records and packs may hold frames (bodies/frames.ts), which earlier programs would misread. */
+/** From this version on, records and packs may hold frames (bodies/frames.ts). */
 export const SCHEMA_VERSION_WITH_FRAMES = 19;
 /** The step that moves the mail policy out of `annotation` (policy-rows.ts). */
 export const SCHEMA_VERSION_WITH_POLICY = 26;
@@ -115,7 +117,6 @@ export const DERIVED_TABLES: readonly MigratedTable[] = [...EMAIL_INDEX_TABLES, 
 export const MIGRATIONS: readonly Migration[] = [
   {
     version: 8,
-    level: neededLevel.migrations,
     tables: ['account', 'sent_count', 'directory_identity'],
     sql: `
 CREATE TABLE account (
@@ -144,7 +145,6 @@ CREATE TABLE directory_identity (
   },
   {
     version: 9,
-    level: neededLevel.mailboxSettings,
     tables: ['mailbox_setting'],
     sql: `
 CREATE TABLE mailbox_setting (
@@ -158,7 +158,6 @@ CREATE TABLE mailbox_setting (
   },
   {
     version: SCHEMA_VERSION_WITH_OWN_TABLES,
-    level: neededLevel.migrations,
     tables: [
       'further_address',
       'removed_mailbox',
@@ -199,7 +198,6 @@ ${created('command', 'half_lsn INTEGER, id BLOB, part INTEGER, lsn INTEGER NOT N
   },
   {
     version: 11,
-    level: neededLevel.messageIdentities,
     tables: ['message_identity'],
     // A background task fills the table in batches (messages/message-identities.ts).
     sql: `
@@ -209,7 +207,6 @@ CREATE TRIGGER body_gone AFTER DELETE ON body BEGIN DELETE FROM message_identity
   },
   {
     version: 12,
-    level: neededLevel.mailboxAccess,
     tables: ['shared_mailbox', 'full_access', 'app_password'],
     sql: `
 ${created('shared_mailbox', 'mailbox INTEGER')}
@@ -220,7 +217,6 @@ ${created('app_password', 'mailbox INTEGER, name TEXT, hash TEXT NOT NULL, creat
   },
   {
     version: 13,
-    level: neededLevel.rules,
     tables: ['sieve_script', 'sieve_mark'],
     sql: `
 ${created('sieve_script', 'mailbox INTEGER, name TEXT, is_active INTEGER NOT NULL, text TEXT NOT NULL')}
@@ -230,7 +226,6 @@ CREATE INDEX sieve_mark_until ON sieve_mark (until_ms);
   },
   {
     version: 14,
-    level: neededLevel.saveDates,
     tables: ['save_date'],
     sql: `
 ${created('save_date', 'folder INTEGER, last_uid INTEGER, first_uid INTEGER NOT NULL, saved_seconds INTEGER NOT NULL')}
@@ -239,7 +234,6 @@ CREATE TRIGGER dated_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM save_d
   },
   {
     version: 15,
-    level: neededLevel.selfService,
     tables: ['passkey'],
     sql: `
 ${created('passkey', 'mailbox INTEGER, id TEXT, name TEXT NOT NULL, site TEXT NOT NULL, public_key TEXT NOT NULL, created_ms INTEGER NOT NULL')}
@@ -247,7 +241,6 @@ ${created('passkey', 'mailbox INTEGER, id TEXT, name TEXT NOT NULL, site TEXT NO
   },
   {
     version: SCHEMA_VERSION_WITH_GRANTED_RIGHTS,
-    level: neededLevel.grantedRights,
     tables: ['granted_right'],
     sql: `
 ${created('granted_right', 'folder INTEGER, guid TEXT, address TEXT NOT NULL, rights TEXT NOT NULL')}
@@ -256,8 +249,7 @@ CREATE TRIGGER granted_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM gran
 `,
   },
   {
-    version: SCHEMA_VERSION_WITH_RECIPIENT_GUIDS,
-    level: neededLevel.recipientGuids,
+    version: 17,
     tables: [],
     // Only other storage groups know whose these addresses are: admin/recipients/reference-migration.ts asks them.
     sql: `
@@ -266,7 +258,6 @@ UPDATE recipient_elsewhere SET address = '? ' || address;
   },
   {
     version: 18,
-    level: neededLevel.importedIds,
     tables: ['imported_folder', 'imported_message'],
     sql: `
 ${created('imported_folder', 'mailbox INTEGER, old_validity INTEGER, name TEXT, folder INTEGER NOT NULL, own_validity INTEGER NOT NULL, is_shown INTEGER NOT NULL')}
@@ -274,10 +265,9 @@ ${created('imported_message', 'folder INTEGER, uid INTEGER, flags INTEGER NOT NU
 CREATE TRIGGER imported_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM imported_message WHERE folder = old.id; END;
 `,
   },
-  { version: SCHEMA_VERSION_WITH_FRAMES, level: neededLevel.compression, tables: [], sql: '' },
+  { version: SCHEMA_VERSION_WITH_FRAMES, tables: [], sql: '' },
   {
     version: 20,
-    level: neededLevel.retention,
     tables: ['age_mark', 'former_mailbox'],
     sql: `
 ${created('age_mark', 'folder INTEGER, last_uid INTEGER, lsn INTEGER NOT NULL, age_ms INTEGER NOT NULL')}
@@ -290,7 +280,6 @@ CREATE INDEX recipient_elsewhere_member ON recipient_elsewhere (${MEMBER_KEY});
   },
   {
     version: 21,
-    level: neededLevel.emailIndex,
     tables: EMAIL_INDEX_TABLES,
     // 1 = FLAG_SEEN, 4 = FLAG_FLAGGED, 17 = FLAG_SEEN | FLAG_DRAFT
     sql: `
@@ -309,7 +298,6 @@ ${created('email_outline', 'mailbox INTEGER, hash TEXT, lsn INTEGER NOT NULL, en
   },
   {
     version: 22,
-    level: neededLevel.jmap,
     tables: ['upload', 'upload_chunk', 'call_result'],
     sql: `
 ${created('upload', 'mailbox INTEGER, id TEXT, user_guid TEXT NOT NULL, size INTEGER NOT NULL, until_ms INTEGER NOT NULL')}
@@ -322,7 +310,6 @@ CREATE INDEX call_result_until ON call_result (until_ms);
   },
   {
     version: 23,
-    level: neededLevel.jmap,
     tables: ['sending_object'],
     sql: `
 ${created('sending_object', 'mailbox INTEGER, kind TEXT, id TEXT, due_ms INTEGER, value TEXT NOT NULL')}
@@ -331,7 +318,6 @@ CREATE INDEX sending_object_due ON sending_object (due_ms) WHERE due_ms IS NOT N
   },
   {
     version: 24,
-    level: neededLevel.signIn,
     tables: ['web_session', 'second_factor', 'provider_link'],
     sql: `
 ${created('web_session', 'mailbox INTEGER, hash TEXT, stage TEXT NOT NULL, method TEXT NOT NULL, proof TEXT NOT NULL, password_tag TEXT NOT NULL, page_generation INTEGER NOT NULL, remote_address TEXT NOT NULL, created_ms INTEGER NOT NULL')}
@@ -342,7 +328,6 @@ CREATE INDEX provider_link_subject ON provider_link (subject);
   },
   {
     version: 25,
-    level: neededLevel.calendars,
     tables: ['removed_object'],
     sql: `
 ${created('removed_object', 'folder INTEGER, position INTEGER, uid INTEGER NOT NULL, name TEXT NOT NULL')}
@@ -351,7 +336,6 @@ CREATE TRIGGER collection_gone AFTER DELETE ON folder BEGIN DELETE FROM removed_
   },
   {
     version: SCHEMA_VERSION_WITH_POLICY,
-    level: neededLevel.policyTable,
     tables: ['policy_part'],
     sql: `
 ${created('policy_part', 'of_domain INTEGER, name TEXT, value BLOB NOT NULL')}
@@ -359,7 +343,6 @@ ${created('policy_part', 'of_domain INTEGER, name TEXT, value BLOB NOT NULL')}
   },
   {
     version: 27,
-    level: neededLevel.hiddenItems,
     tables: ['purge'],
     sql: `
 ${created('purge', 'mailbox INTEGER, purged_ms INTEGER, value TEXT NOT NULL')}
@@ -367,7 +350,6 @@ ${created('purge', 'mailbox INTEGER, purged_ms INTEGER, value TEXT NOT NULL')}
   },
   {
     version: 28,
-    level: neededLevel.onwardPolicy,
     tables: ['outgoing_undo'],
     sql: `
 ${created('outgoing_undo', 'folder INTEGER, uid INTEGER, undo BLOB NOT NULL')}
@@ -377,7 +359,6 @@ CREATE TRIGGER outgoing_gone AFTER DELETE ON outgoing_state
   },
   {
     version: 29,
-    level: neededLevel.threadLinks,
     tables: ['thread_key'],
     // Clients may know the thread ids of the present messages (emails/thread-rows.ts).
     sql: `
@@ -387,7 +368,6 @@ INSERT INTO thread_key SELECT 0, 'state', CAST(id AS TEXT) FROM body ORDER BY id
   },
   {
     version: 30,
-    level: neededLevel.storedObjectIndex,
     tables: ['collection_object'],
     sql: `
 ${created('collection_object', 'folder INTEGER, uid INTEGER, body INTEGER NOT NULL, name TEXT, object_uid TEXT, revision INTEGER NOT NULL, is_deleted INTEGER NOT NULL, is_current INTEGER NOT NULL, start_ms INTEGER, end_ms INTEGER, is_marked INTEGER NOT NULL, details TEXT')}
@@ -434,7 +414,7 @@ export function migratedTables(version: number): readonly MigratedTable[] {
 
 /** The migrations that a database of this schema version must still apply in a cluster of this format level. */
 export function missingMigrations(version: number, formatLevel: number): readonly Migration[] {
-  return MIGRATIONS.filter((step) => step.version > version && step.level <= formatLevel);
+  return MIGRATIONS.filter((step) => step.version > version && (step.level ?? FIRST_LEVEL) <= formatLevel);
 }
 
 /** The facts that bring a database of this schema version up to a format level. */

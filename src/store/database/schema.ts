@@ -18,23 +18,15 @@ import { checksumColumn, table } from './table.ts';
 export const SCHEMA_VERSION = 3;
 
 /**
- * The schema version of a database that holds heads (contents.ts). It makes earlier programs refuse the database,
- * because they would serve messages without their heads. The tables are the same. The first record with a head raises
- * the version, at the same LSN on every copy and never below the format level that such records need: until then a host
- * may be downgraded, and a copy with the earlier version may be seeded.
+ * The schema version of a database that holds heads (contents.ts). The tables are the same. In a log from before the
+ * migrations, the first record with a head raises the version, at the same LSN on every copy.
  */
 export const SCHEMA_VERSION_WITH_HEADS = 4;
 
-/**
- * Likewise for the outbox (outbox.ts), a folder that an earlier program would take for an orphan. The first message for
- * another domain raises the version.
- */
+/** Likewise for the outbox (outbox.ts). The first message for another domain raises the version. */
 export const SCHEMA_VERSION_WITH_OUTBOX = 5;
 
-/**
- * Likewise for recipients (recipient-rows.ts): an earlier program would show removed mailboxes. The first additional
- * address, rename or removal raises the version.
- */
+/** Likewise for recipients (recipient-rows.ts). The first additional address, rename or removal raises the version. */
 export const SCHEMA_VERSION_WITH_RECIPIENTS = 6;
 
 /** Likewise for large messages that arrive in pieces (incoming-messages.ts). The first piece raises the version. */

@@ -1,17 +1,15 @@
 /** Collects the mailboxes and onward recipients of one delivery (plan-delivery.ts), and builds its records. */
 
 import { sha256 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { isMailFolder, PENDING_FOLDER } from '../../mail/collection-names.ts';
-import { type Delivery, deliveryLimits, maxRecipientsAt } from '../../mail/transit/delivery.ts';
+import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
 import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import type { Fallback } from '../../mail/transit/outgoing/outgoing-message.ts';
 import { addressIn, guidIn, keeperReference } from '../../mail/transit/recipient-reference.ts';
 import type { Fact } from '../facts.ts';
 import { mailboxesServed } from '../idempotency/known-delivery.ts';
-import { EARLIER_DELIVERY_INBOXES, MAX_DELIVERY_INBOXES, MAX_DELIVERY_REPLIES } from '../limits.ts';
+import { MAX_DELIVERY_INBOXES, MAX_DELIVERY_REPLIES } from '../limits.ts';
 import type { Destination, Folder, Mailbox } from '../mail-types.ts';
-import { planRemoval } from '../messages/plan-messages.ts';
 import { checkUidsLeft } from '../messages/quota.ts';
 import { forEachRecipient, type Leaving, planLeaving } from '../outbox/plan-outgoing.ts';
 import type { PlanContext } from '../plan-context.ts';
@@ -50,11 +48,10 @@ export class Audience {
     return share !== undefined && (orForwards || share.fate.forwarding !== 'only');
   }
 
-  hasRoom({ formatLevel }: PlanContext, mailboxes: number, away: readonly string[]): boolean {
-    const maxInboxes = formatLevel >= neededLevel.largeGroups ? MAX_DELIVERY_INBOXES : EARLIER_DELIVERY_INBOXES;
+  hasRoom(mailboxes: number, away: readonly string[]): boolean {
     const { names } = this.#elsewhere;
     const awayCount = names.size + away.filter((address) => !names.has(address)).length;
-    return this.#shares.size + mailboxes <= maxInboxes && awayCount <= maxRecipientsAt(formatLevel);
+    return this.#shares.size + mailboxes <= MAX_DELIVERY_INBOXES && awayCount <= deliveryLimits.maxRecipients;
   }
 
   /** How many more replies and redirects the scripts may send. */
@@ -105,7 +102,7 @@ export class Audience {
       bodyId += hidden.bodyIds;
     }
     const file = (message: Delivery, takes?: Filter): void => {
-      const { targets, removals } = this.#targets(state, bodyId + 1, takes);
+      const targets = this.#targets(bodyId + 1, takes);
       if (targets.length === 0) return;
       const { deliveryId, acceptedMs, sender, trace, structure, bytes } = message;
       facts.push({
@@ -120,10 +117,9 @@ export class Audience {
         structure,
         bytes,
       });
-      for (const removal of removals) facts.push(removal);
       bodyId += 1 + targets.length;
     };
-    const split = splitInvitation(delivery, state.formatLevel);
+    const split = splitInvitation(delivery);
     if (split === undefined) file(delivery);
     else {
       const served = mailboxesServed(state.queries.delivery(split.details.deliveryId), delivery.acceptedMs);
@@ -137,14 +133,10 @@ export class Audience {
     const [elsewhere, redirected] = [this.#elsewhere, this.#redirected];
     if (elsewhere.names.size + redirected.names.size + this.#replies.size + this.#notifications.size === 0)
       return { facts: [], marks: [] };
-    const forwarded = onwardOf(state, delivery, elsewhere, 0);
+    const forwarded = onwardOf(delivery, elsewhere, 0);
     const inSteps = decodeTrace(delivery.trace).checks && forwarded[0];
     const { leaving, marks } = inSteps ? withoutRepeats(state, inSteps) : { leaving: forwarded, marks: [] };
-    const others = [
-      ...onwardOf(state, delivery, redirected, 1),
-      ...this.#replies.values(),
-      ...this.#notifications.values(),
-    ];
+    const others = [...onwardOf(delivery, redirected, 1), ...this.#replies.values(), ...this.#notifications.values()];
     return { facts: [...planLeaving(state, [...leaving, ...others])], marks };
   }
 
@@ -155,32 +147,23 @@ export class Audience {
     this.destinations.push({ address: addressIn(reference), via, kind: 'onward' });
   }
 
-  #targets(state: PlanContext, firstHeadId: number, takes?: Filter): { targets: DeliveryTarget[]; removals: Fact[] } {
-    const removals: Fact[] = [];
+  #targets(firstHeadId: number, takes?: Filter): DeliveryTarget[] {
     const targets: DeliveryTarget[] = [];
     // By folder. The scripts of several recipients can file into the same shared one.
     const counts = new Map<number, number>();
     for (const { mailbox, fate, recipient, fields } of this.#shares.values()) {
-      for (const { folder, flags, keywords, isDeleted } of fate.filed) {
+      for (const { folder, flags, keywords } of fate.filed) {
         if (takes?.(folder) === false) continue;
         const before = counts.get(folder.id) ?? 0;
         counts.set(folder.id, before + 1);
         checkUidsLeft(folder, before + 1);
-        const head = fields && { head: { bodyId: firstHeadId + targets.length, fields } };
+        const head = { bodyId: firstHeadId + targets.length, fields };
         const marked = (flags !== 0 || keywords.length > 0) && { marked: { flags, keywords } };
         const uid = folder.uidNext + before;
-        if (isDeleted) removals.push(planRemoval(state, folder, [{ first: uid, last: uid }]));
-        targets.push({
-          ...head,
-          ...marked,
-          mailboxId: mailbox.id,
-          folderId: folder.id,
-          uid,
-          recipient,
-        });
+        targets.push({ head, ...marked, mailboxId: mailbox.id, folderId: folder.id, uid, recipient });
       }
     }
-    return { targets, removals };
+    return targets;
   }
 }
 
@@ -205,24 +188,23 @@ function destinationsOf({ mailbox: { address }, fate, name: via }: Share): reado
  * message that has been redirected since gets another id. So does a message that another mailbox sends to the same
  * recipients without keeping a copy: that mailbox needs its own fallback. `moreHops` is 1 for a redirect.
  */
-function onwardOf(state: PlanContext, delivery: Delivery, onward: Onward, moreHops: number): readonly Leaving[] {
+function onwardOf(delivery: Delivery, onward: Onward, moreHops: number): readonly Leaving[] {
   const { names, ruleOwners, passers } = onward;
   if (names.size === 0) return [];
   const recipients = [...names.keys()].sort();
   const before = decodeTrace(delivery.trace);
   const redirects = (before.redirects ?? 0) + moreHops;
   const kind = redirects === 0 ? 'sent on' : `redirected ${redirects} ${moreHops}`;
-  const keepers = state.formatLevel < neededLevel.onwardPolicy ? [] : onward.fallbacks.flatMap(guidOfKeeper);
+  const keepers = onward.fallbacks.flatMap(guidOfKeeper);
   const about = Buffer.from([kind, ...recipients, ...[...new Set(keepers)].sort()].join('\n'));
   const deliveryId = sha256(delivery.deliveryId, about).subarray(0, deliveryLimits.idBytes);
   const byAddress = new Map(names.entries().map(([reference, via]) => [addressIn(reference), via]));
   const trace = encodeTrace({ ...before, names: byAddress, redirects });
-  const fallbacks = state.formatLevel >= neededLevel.recipientGuids ? onward.fallbacks : undefined;
   return [
     {
       delivery: { ...delivery, deliveryId, recipients, trace },
       originalId: delivery.deliveryId,
-      fallbacks,
+      fallbacks: onward.fallbacks,
       ruleOwners,
       passers,
     },

@@ -71,7 +71,7 @@ export class Deliverer {
     this.#how = how;
     this.#senders = new GroupSenders(delivery, how.senderGroups);
     this.#purged = new PurgedMail(delivery, how.searchText);
-    this.#pending = new PendingFiler(delivery, parts.port.state().formatLevel, this.#serverFolders);
+    this.#pending = new PendingFiler(delivery, this.#serverFolders);
     this.#site = how.site ?? NO_SITE;
     this.#scripts = new DeliveryScripts(parts.port, parts.scripts, this.#delivery, this.#site);
   }

@@ -1,9 +1,8 @@
 /**
- * The record of a delivery: one for all recipients in the storage group, with the message once. From format level 2 it
- * also holds each recipient's head, the trace fields before the message (contents.ts). All kinds decode to one fact.
+ * The record of a delivery: one for all recipients in the storage group, with the message once. It can also hold
+ * each recipient's head, the trace fields before the message (contents.ts). All kinds decode to one fact.
  */
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { MAX_TRACE_HEADER_BYTES } from '../../mail/limits.ts';
 import { contentFields, date, envelopeFields, flagFields, id, uid } from '../database/fact-fields.ts';
 
@@ -33,11 +32,9 @@ function fieldsWith(target: b.Layout<DeliveryTarget>) {
 export const deliveredWithoutHeads = { kind: 8, fields: fieldsWith(b.struct(targetFields)) };
 export const deliveredWithHeads = {
   kind: 22,
-  level: neededLevel.heads,
   fields: fieldsWith(b.struct({ ...targetFields, head })),
 };
 export const deliveredWithFlags = {
   kind: 120,
-  level: neededLevel.rules,
   fields: fieldsWith(b.struct({ ...targetFields, head, marked: b.optional(b.struct(flagFields), undefined) })),
 };

@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
 import { FLAG_FLAGGED } from '../../mail/flags.ts';
+import { referenceTo } from '../../mail/transit/recipient-reference.ts';
 import { UidSet } from '../../mail/uid-set.ts';
-import { decodeFact } from '../facts.ts';
+import { decodeFact, type Fact } from '../facts.ts';
 import { RETURN_WITHIN_MS } from '../limits.ts';
 import { Queries } from '../queries.ts';
+import { asFirstRelease, asOldData } from '../testing/old-data.ts';
 import {
   makeMailbox,
   makeWorld,
@@ -24,7 +26,7 @@ const flagged = { operation: 'add', flags: FLAG_FLAGGED, keywords: [] } as const
  * Two worlds with the same past: what happens in the first one from now on is the tail,
  * in the second one the history that won.
  */
-async function parting(): Promise<{ lost: World; won: World; tail: () => DivergentTail; queries: () => Queries }> {
+async function parting() {
   const lost = makeWorld({ seed: 7 });
   const won = makeWorld({ seed: 7 });
   for (const { store } of [lost, won]) {
@@ -35,10 +37,11 @@ async function parting(): Promise<{ lost: World; won: World; tail: () => Diverge
   return {
     lost,
     won,
-    tail: () => {
+    tail: (rewrite = (fact: Fact): readonly Fact[] => [fact]): DivergentTail => {
       const tail = new DivergentTail({ first: 0, maxMessages: 100, maxChanges: 100 });
       for (const { lsn, kind, payload } of lost.journal.records.slice(common))
-        tail.add({ lsn, fact: decodeFact(kind, payload), signature: SIGNATURE, fileCreatedMs: NOW_MS });
+        for (const fact of rewrite(decodeFact(kind, payload)))
+          tail.add({ lsn, fact, signature: SIGNATURE, fileCreatedMs: NOW_MS });
       return tail;
     },
     queries: () => new Queries(rebuild(won).database),
@@ -77,18 +80,20 @@ test('divergent tail: a delivery to two, of whom one has it: only the other one 
   await won.store.deliver(newDelivery(1, ['bob@example.test']));
   const [message] = tail().messages;
   const state = tail().stateOf(present(message, 'One message'), queries());
-  assert.deepEqual(state, { state: 'missing', recipients: ['ada@example.test'], place: undefined });
+  const ada = referenceTo(present(lost.store.mailboxByAddress('ada@example.test'), 'The mailbox is there'));
+  assert.deepEqual(state, { state: 'missing', recipients: [ada], place: undefined });
 });
 
-test('divergent tail: a delivery so old that its id may have been forgotten: is left where it is', async () => {
-  const { lost, won, tail, queries } = await parting();
+test('divergent tail: a delivery so old that the first release may have forgotten its id: is left where it is', async () => {
+  const { lost, won, tail } = await parting();
   for (const [id, ageMs] of [
     [1, RETURN_WITHIN_MS + 1],
     [2, RETURN_WITHIN_MS],
   ] as const)
     await lost.store.deliver(newDelivery(id, ['ada@example.test'], { acceptedMs: NOW_MS - ageMs }));
   await won.store.deliver(newDelivery(3, ['ada@example.test'], { acceptedMs: NOW_MS }));
-  assert.deepEqual(statesOf(tail(), queries()), ['too-old', 'missing']);
+  const { database } = asOldData(won, { schemaVersion: 3, rewrite: asFirstRelease });
+  assert.deepEqual(statesOf(tail(asFirstRelease), new Queries(database)), ['too-old', 'missing']);
 });
 
 test('divergent tail: what a session added: is there when the same bytes are in the same folder', async () => {
@@ -195,7 +200,7 @@ test('divergent tail: what the server notes for itself: is nothing for people to
 test('divergent tail: a window: keeps its part of the messages, with what the rest of the tail did to them, and counts all', async () => {
   const { lost, queries } = await parting();
   const { store, journal } = lost;
-  const inbox = inboxOf(lost);
+  const [inbox, common] = [inboxOf(lost), journal.records.length];
   const { uids } = await store.append(
     inbox,
     ['one', 'two', 'three', 'four'].map((text) => newMessage(text)),
@@ -203,7 +208,7 @@ test('divergent tail: a window: keeps its part of the messages, with what the re
   await store.changeFlags(inbox, UidSet.of([uids[1] ?? 0]), { operation: 'add', flags: 8, keywords: [] });
   await store.expunge(inbox, UidSet.of([uids[1] ?? 0]));
   const tail = new DivergentTail({ first: 1, maxMessages: 2, maxChanges: 1 });
-  for (const { lsn, kind, payload } of journal.records.slice(2))
+  for (const { lsn, kind, payload } of journal.records.slice(common))
     tail.add({ lsn, fact: decodeFact(kind, payload), signature: SIGNATURE, fileCreatedMs: NOW_MS });
   assert.deepEqual(
     tail.messages.map(({ index }) => index),
@@ -223,7 +228,7 @@ test('divergent tail: the new history gave the ids of its new mailbox to another
   const states = tail().messages.map((message) => tail().stateOf(message, queries()));
   assert.deepEqual(states, [
     { state: 'missing', recipients: [], place: { address: 'carol@example.test', guid, folderName: 'INBOX' } },
-    { state: 'missing', recipients: ['carol@example.test'], place: undefined },
+    { state: 'missing', recipients: [referenceTo({ guid, address: 'carol@example.test' })], place: undefined },
   ]);
 });
 
@@ -251,8 +256,15 @@ test('divergent tail: the address has changed hands since: mail goes to its own 
     if (change !== 'replaced in the tail') await replace(won, change === 'renamed');
     await lost.store.deliver(newDelivery(1, [ADA]));
     await lost.store.append(inboxOf(lost), [newMessage('private')]);
-    const reached = tail().messages.map((message) => {
-      const state = tail().stateOf(message, queries());
+    const [delivery] = tail().messages.map((message) => tail().stateOf(message, queries()));
+    const { store } = change === 'replaced in both' ? won : lost;
+    const own = referenceTo(present(store.mailboxByAddress(ADA), 'The mailbox is there'));
+    assert.deepEqual(delivery, { state: 'missing', recipients: [own], place: undefined }, change);
+
+    // An old log names the recipient by address alone.
+    const old = tail(asFirstRelease);
+    const reached = old.messages.map((message) => {
+      const state = old.stateOf(message, queries());
       if (state.state !== 'missing') return undefined;
       return state.place === undefined ? state.recipients[0] : won.store.recipients.withGuid(state.place.guid)?.address;
     });

@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
 import { isProblem } from '../../base/problem.ts';
 import { digestApplied } from '../digest.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newDelivery, rebuild, type World } from '../testing/store-world.ts';
 
 const hasCode = (code: string) => (error: unknown) => isProblem(error, code);
@@ -11,7 +10,7 @@ const at = (name: string): string => `${name}@example.test`;
 
 /** Mailboxes by these names. */
 async function worldOf(...names: string[]): Promise<World> {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 3 }) });
+  const world = makeWorld();
   for (const name of names) await makeMailbox(world.store, at(name));
   return world;
 }
@@ -125,24 +124,25 @@ test('forwarding: to somebody else, with and without a copy, and never into noth
   assertReplays(world);
 });
 
-test('groups: a thousand people: one record, and no more than that', async () => {
+test('groups: a thousand people: one record', async () => {
   const names = Array.from({ length: 1_001 }, (_, index) => `p${index}`);
   const world = await worldOf(...names);
   const { recipients } = world.store;
   const group = { address: at('all'), displayName: '' };
-  await assert.rejects(recipients.createGroup(group, names.map(at)), hasCode('GroupTooLarge'));
   await recipients.createGroup(group, names.slice(1).map(at));
   const records = world.journal.records.length;
   assert.deepEqual((await send(world, ['all'], ['p0', 'p1', 'p1000'])).got, [0, 1, 1]);
   assert.equal(world.journal.records.length, records + 1);
 });
 
-test('groups: ten thousand people at format level 7: each gets the message, and one more is refused', async () => {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 7 }) });
+test('groups: ten thousand people: each gets the message, and one more is refused', async () => {
+  const world = makeWorld();
   const names = Array.from({ length: 10_000 }, (_, index) => `p${index}`);
   for (const name of [...names, 'late']) await makeMailbox(world.store, at(name));
   const { recipients } = world.store;
-  const { id } = await recipients.createGroup({ address: at('all'), displayName: '' }, names.map(at));
+  const group = { address: at('all'), displayName: '' };
+  await assert.rejects(recipients.createGroup(group, [...names, 'late'].map(at)), hasCode('GroupTooLarge'));
+  const { id } = await recipients.createGroup(group, names.map(at));
   await assert.rejects(recipients.changeMembers(id, { added: [at('late')], removed: [] }), hasCode('GroupTooLarge'));
   assert.deepEqual((await send(world, ['all', 'late'], ['p0', 'p9999', 'late'])).got, [1, 1, 1]);
   assert.deepEqual((await send(world, names, ['p0', 'p9999', 'late'])).got, [1, 1, 0], 'as a directory names them');

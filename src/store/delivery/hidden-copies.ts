@@ -3,7 +3,6 @@
  * mailbox on hold discards or passes on. The copy never enters a mail folder, where a client would notice its UID.
  */
 import { sha256 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { HIDDEN_FOLDER } from '../../mail/collection-names.ts';
 import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
 import type { ServerFolders } from '../collections/server-folders.ts';
@@ -28,7 +27,7 @@ export interface Share {
   /** The recipient's address as it appears in the envelope. */
   readonly name: string;
   /** The trace fields that precede the message. */
-  readonly fields: Buffer | undefined;
+  readonly fields: Buffer;
 }
 
 /** No script runs, and no forwarding. */
@@ -39,21 +38,13 @@ export function purgedFate(state: PlanContext, { mailbox, forwarding }: Landing,
 
 /** Adds a copy if the mailbox is on hold, and would otherwise keep nothing of a message that it accepts. */
 export function keptUnderHold(state: PlanContext, landing: Landing, given: Fate, folders: ServerFolders): Fate {
-  const { mailbox, folder } = landing;
+  const { mailbox } = landing;
   // Without a script's verdict, `given` describes a copy that the forwarding does not keep.
   const fate: Fate = landing.forwarding === 'only' && !given.forwarding ? { ...NOTHING, forwarding: 'only' } : given;
   const isKept = fate.filed.some((each) => each.folder.mailboxId === mailbox.id);
   if (isKept || fate.rejection !== undefined || !state.queries.settings.isOnHold(mailbox.id)) return given;
-  if (state.formatLevel >= neededLevel.hiddenItems) {
-    const notes = [...fate.notes, 'the hold keeps a copy'];
-    return { ...fate, notes, hiddenIn: folders.find(state, mailbox.id, HIDDEN_FOLDER) };
-  }
-  // Here the copy has the delivery's own id, so mail that came back undeliverable would count as a duplicate.
-  if (fate.redirects.length > 0 || fate.forwarding === 'only') return given;
-  return {
-    ...fate,
-    filed: [...fate.filed, { folder, name: 'deleted items', flags: 0, keywords: [], isDeleted: true }],
-  };
+  const notes = [...fate.notes, 'the hold keeps a copy'];
+  return { ...fate, notes, hiddenIn: folders.find(state, mailbox.id, HIDDEN_FOLDER) };
 }
 
 /**
@@ -70,8 +61,8 @@ export function planHiddenCopies(state: PlanContext, delivery: Delivery, shares:
   if (copies.length === 0) return { facts: [], bodyIds: 0 };
   const targets = copies.map(({ folder, mailbox, recipient, fields }, index) => {
     checkUidsLeft(folder, 1);
-    const head = fields && { head: { bodyId: bodyId + 1 + index, fields } };
-    return { ...head, mailboxId: mailbox.id, folderId: folder.id, uid: folder.uidNext, recipient };
+    const head = { bodyId: bodyId + 1 + index, fields };
+    return { head, mailboxId: mailbox.id, folderId: folder.id, uid: folder.uidNext, recipient };
   });
   // The folder still has a message if a log has ended between a copy's two records.
   const removals = copies.map(({ folder }) => {

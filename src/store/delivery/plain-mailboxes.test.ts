@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { present } from '../../base/assert.ts';
 import { PLAIN_ADDRESSES_KEPT } from '../limits.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newDelivery } from '../testing/store-world.ts';
 
 const ANNA = 'anna@example.test';
@@ -10,7 +9,7 @@ const BERND = 'bernd@example.test';
 
 /** Anna has had mail, so she is known to take everything. */
 async function known() {
-  const { store } = makeWorld({ journal: Object.assign(new MemoryJournal(), { formatLevel: 5 }) });
+  const { store } = makeWorld();
   const [anna, bernd] = [await makeMailbox(store, ANNA), await makeMailbox(store, BERND)];
   const onChange = mock.fn();
   assert.ok(store.recipients.takesEverything(ANNA, onChange));

@@ -12,7 +12,6 @@
  */
 
 import { assert } from '../../base/assert.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
 import {
@@ -44,7 +43,6 @@ import type { PlanContext } from '../plan-context.ts';
 import type { Arrival } from '../rules/delivery-scripts.ts';
 import type { Fate, Landing } from '../rules/plan-actions.ts';
 import { Audience } from './audience.ts';
-import { deliveredWithHeads } from './delivery-facts.ts';
 import { type Gates, mailboxFor, recipientsOf } from './further-recipients.ts';
 import type { GroupSenders, SenderVerdict } from './group-senders.ts';
 import type { Share } from './hidden-copies.ts';
@@ -58,8 +56,6 @@ const REFUSAL_REASONS = {
   GroupTooLarge: 'the message would exceed the recipient limit',
   TooManyAtOnce: 'together with the other recipients, the message would exceed the recipient limit',
 };
-
-const NO_CHECK_RESULTS = { results: undefined, spam: undefined };
 
 export interface DeliveryPlan {
   readonly facts: readonly Fact[];
@@ -93,10 +89,8 @@ export function planDelivery(
   const served = mailboxesServed(state.queries.delivery(deliveryId), acceptedMs);
   const audience = new Audience();
   const found = decodeTrace(trace);
-  const { received, names, redirects: hops = 0 } = found;
+  const { received, names, results: checks, spam, redirects: hops = 0 } = found;
   const isSentCopy = found.sentCopy !== undefined;
-  const withHeads = state.formatLevel >= deliveredWithHeads.level;
-  const { results: checks, spam } = state.formatLevel >= neededLevel.findings ? found : NO_CHECK_RESULTS;
   const listed = new ListedSenders(state.queries, delivery, found);
   const results = recipients.map((recipient): DeliveryResult => {
     if (served.size > 0 && wasErased(state, recipient, served, acceptedMs)) return { recipient, outcome: 'duplicate' };
@@ -106,8 +100,8 @@ export function planDelivery(
     const about = { sender, recipient: name, received, results: checks, spam };
     // A copy for Sent has no envelope of its own. Its Received field shows who has sent the message.
     const shown = traceFields(about).filter((field) => !isSentCopy || field.name === 'Received');
-    const fields = withHeads ? printTraceHeader(shown, bytes) : undefined;
-    const sizeBytes = messageBytes + (fields?.length ?? 0);
+    const fields = printTraceHeader(shown, bytes);
+    const sizeBytes = messageBytes + fields.length;
     return planRecipient(
       state,
       { recipient, name, fields, sizeBytes, isJunk, listed, hops, checks: found.checks, isSentCopy, fateOf, senders },
@@ -142,7 +136,7 @@ interface Incoming {
   /** The recipient's address as it appears in the envelope. */
   readonly name: string;
   /** The trace fields that are prepended for every mailbox reached through this name. */
-  readonly fields: Buffer | undefined;
+  readonly fields: Buffer;
   readonly sizeBytes: number;
   /** Junk goes into the Junk folder, if there is one, and is not forwarded. */
   readonly isJunk: boolean;
@@ -159,8 +153,6 @@ interface Recipient {
   readonly mailbox: Mailbox;
   readonly inbox: Folder;
 }
-
-const NO_HEAD = Buffer.alloc(0);
 
 /** A mailbox that is named twice, or also through a group, gets one copy. Each name is reported as delivered. */
 function planRecipient(
@@ -185,11 +177,11 @@ function planRecipient(
   const missing = recipients.filter(({ mailbox }) => !served.has(mailbox.id));
   const forwarding = planner.onlyForwarding.filter(({ mailbox: { id } }) => !served.has(id) && !audience.has(id, true));
   if (missing.length + away.length === 0) {
-    if (audience.hasRoom(state, forwarding.length, [])) audience.add(forwarding, name);
+    if (audience.hasRoom(forwarding.length, [])) audience.add(forwarding, name);
     return { recipient, outcome: 'duplicate' };
   }
   const added = missing.filter(({ mailbox }) => !audience.has(mailbox.id));
-  if (!audience.hasRoom(state, added.length + forwarding.length, away))
+  if (!audience.hasRoom(added.length + forwarding.length, away))
     return refused(recipient, 'TooManyAtOnce', REFUSAL_REASONS.TooManyAtOnce);
   const isForAll = added.length === recipients.length && away.length === 0;
   const problem = isForAll && plain === undefined ? problemOfAll(state, added, sizeBytes) : undefined;
@@ -275,11 +267,11 @@ class SharePlanner implements Gates {
       forwarding,
       isKeeper: isKeeper(recipient),
     };
-    const ruled = fateOf(landing, { name, head: fields ?? NO_HEAD, isKeeper: landing.isKeeper });
+    const ruled = fateOf(landing, { name, head: fields, isKeeper: landing.isKeeper });
     const fate = verdict === undefined ? ruled : { ...ruled, notes: [verdict.note, ...ruled.notes] };
     room.redirects -= fate.redirects.length;
     room.replies -= (fate.reply === undefined ? 0 : 1) + (fate.notifications?.length ?? 0);
-    const recorded = recordedAs(state, mailbox, isNamed ? recipient : mailbox.address);
+    const recorded = recordedAs(mailbox, isNamed ? recipient : mailbox.address);
     const share = { mailbox, fate, recipient: recorded, name, fields };
     this.#shares.set(mailbox.id, share);
     return share;
@@ -292,9 +284,8 @@ function hasEffect({ filed, redirects, marks, notes }: Fate): boolean {
 }
 
 /** The recipient as it is recorded. Mail that is returned from a lost tail of the log finds its mailbox by it. */
-function recordedAs({ formatLevel }: PlanContext, { guid }: Mailbox, recipient: string): string {
-  const isAsGiven = formatLevel < neededLevel.recipientGuids || guidIn(recipient) !== undefined;
-  return isAsGiven ? recipient : referenceTo({ guid, address: recipient });
+function recordedAs({ guid }: Mailbox, recipient: string): string {
+  return guidIn(recipient) !== undefined ? recipient : referenceTo({ guid, address: recipient });
 }
 
 /** The fallback notifies the sender if a group turns out to have no members left. */

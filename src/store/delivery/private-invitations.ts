@@ -3,7 +3,6 @@
  * from which it reaches the calendar, gets the details. Forwardings and groups pass the whole mail on.
  */
 import { sha256 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { maskedInvitation } from '../../mail/message/private-invitation.ts';
 import { encodeStructure } from '../../mail/message/structure/structure-codec.ts';
@@ -13,9 +12,9 @@ import { originOf } from '../../mail/transit/origin.ts';
 import { isSchedulingMail } from '../collections/pending-messages.ts';
 
 /** Undefined for any other mail. The details have their own delivery id, so that a retry files them once. */
-export function splitInvitation(delivery: Delivery, formatLevel: number) {
+export function splitInvitation(delivery: Delivery) {
   const { structure, trace, remote } = delivery;
-  if (formatLevel < neededLevel.privateMail || remote || !isSchedulingMail(structure, trace)) return undefined;
+  if (remote || !isSchedulingMail(structure, trace)) return undefined;
   const bytes = originOf(decodeTrace(trace)) === 'login' ? maskedInvitation(delivery.bytes) : undefined;
   if (bytes === undefined) return undefined;
   const deliveryId = sha256(delivery.deliveryId, Buffer.from('details')).subarray(0, deliveryLimits.idBytes);

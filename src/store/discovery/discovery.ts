@@ -4,7 +4,6 @@
  */
 
 import type { Steps } from '../../base/async/turns.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { PENDING_FOLDER } from '../../mail/collection-names.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { MAX_UID } from '../../mail/limits.ts';
@@ -156,15 +155,14 @@ export class Discovery {
   async remove(mailboxId: number, folderId: number, uids: readonly number[]) {
     const { invitations, ...result } = await this.#port.change((state) => {
       const isInUse = state.queries.mailboxById(mailboxId) !== undefined;
-      const isFinal = isInUse && state.formatLevel >= neededLevel.hiddenItems;
       const folder = isInUse ? this.folder(mailboxId, folderId) : undefined;
       const present = uids.filter((uid) => state.queries.message(folderId, uid) !== undefined);
       const removal = folder && present.length > 0 ? [planRemoval(state, folder, runsOf(present))] : [];
       const hasNoRetention = removal[0]?.type === 'MessagesExpunged';
-      const facts = isFinal ? planPurgeOf(state, { mailboxId, folderId, uids }, this.#submissions) : removal;
+      const facts = isInUse ? planPurgeOf(state, { mailboxId, folderId, uids }, this.#submissions) : [];
       if (facts.length > 0 && !hasNoRetention) this.#port.record(facts);
       const items = uids.flatMap((uid) => state.mailboxState.deletedItem(mailboxId, folderId, uid) ?? []);
-      return { deleted: items.length, hasNoRetention, invitations: isFinal ? this.#invitations(mailboxId, items) : [] };
+      return { deleted: items.length, hasNoRetention, invitations: isInUse ? this.#invitations(mailboxId, items) : [] };
     });
     for (const invitation of invitations) await this.withdrawInvitation?.(invitation);
     return result;

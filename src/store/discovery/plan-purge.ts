@@ -1,4 +1,4 @@
-/** Plans what Search-Mailbox -DeleteContent does with its matches in one folder, from format level 9 on. */
+/** Plans what Search-Mailbox -DeleteContent does with its matches in one folder. */
 import { PENDING_FOLDER } from '../../mail/collection-names.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';

@@ -4,7 +4,6 @@
  * without a MODSEQ, by which the next active copy finds it.
  */
 import { sleep } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { isMailFolder } from '../../mail/collection-names.ts';
 import type { Pacer } from './emails.ts';
 import { type IndexParts, IndexPass } from './index-pass.ts';
@@ -42,7 +41,6 @@ export class BackgroundBuilds {
    */
   async run(isJmapEnabled: () => boolean = () => true): Promise<void> {
     const { queries, port, clock } = this.#parts;
-    if (port.state().formatLevel < neededLevel.emailIndex || !queries.emails.hasTables) return;
     if (!this.#hasResumed) for (const mailboxId of queries.emails.unfinishedMailboxIds()) this.#queued.add(mailboxId);
     this.#hasResumed = true;
     for (const [mailboxId, filledMs] of this.#filledMs) {

@@ -1,6 +1,5 @@
 /** The records of the email index. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { date, flagFields, guid, id, uid } from '../database/fact-fields.ts';
 
 /** `emailId` and `threadId` are hex, without the prefixes M and T. */
@@ -19,7 +18,6 @@ export type IdentifiedMessage = b.ValueOf<typeof message>;
 export const emailKinds = {
   EmailsIndexed: {
     kind: 226,
-    level: neededLevel.emailIndex,
     fields: {
       mailboxId: id,
       /** The end of the mailbox's change log before this record. */
@@ -41,7 +39,6 @@ export const emailKinds = {
   /** See thread-rows.ts. */
   ThreadKeysSet: {
     kind: 228,
-    level: neededLevel.threadLinks,
     fields: {
       mailboxId: id,
       removedKeys: b.list(b.string),
@@ -51,7 +48,6 @@ export const emailKinds = {
   /** A list of Mailboxes whose hash a client has received in a state. Only the `keptCount` newest lists stay. */
   OutlineSaved: {
     kind: 227,
-    level: neededLevel.emailIndex,
     fields: { mailboxId: id, hash: b.string, entries: b.string, keptCount: b.varint },
   },
 };

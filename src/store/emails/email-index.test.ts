@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deflateRawSync } from 'node:zlib';
 import { present } from '../../base/assert.ts';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { FLAG_DELETED, FLAG_SEEN } from '../../mail/flags.ts';
@@ -25,11 +24,10 @@ const SEEDS = 4;
 const MAILBOX = 1;
 const SEEN = { operation: 'add', flags: FLAG_SEEN, keywords: [] } as const;
 const upTo = (last: number) => UidSet.fromRanges([{ first: 1, last }]);
-const newJournal = (epoch = 1) => new MemoryJournal({ epoch, formatLevel: HIGHEST_LEVEL });
+const newJournal = (epoch = 1) => new MemoryJournal({ epoch });
 
 async function start(messages = 0) {
   const world = makeWorld({ journal: newJournal(), packBytes: 1 << 20 });
-  await world.store.migrate();
   const { mailbox, inbox } = await makeMailbox(world.store, 'anna@example.test');
   for (let number = 0; number < messages; number++) await world.store.append(inbox.id, [numberedMessage(number)]);
   return { ...world, mailbox, inbox: inbox.id, archive: world.store.folderByName(MAILBOX, 'Archive')?.id ?? 0 };
@@ -165,7 +163,6 @@ test('email index: a state from a lost tail, before a move or before a new folde
   await other.store.renewUidValidity(world.inbox);
   assert.equal(await since(other, shared), undefined);
   const target = makeWorld({ journal: newJournal(2), seed: 2 });
-  await target.store.migrate();
   await move(world.store, target.store, world.mailbox.guid);
   assert.equal(await since(target, lost), undefined);
   assert.equal((await (await open(target)).ids('emailId', 9)).length, 2);

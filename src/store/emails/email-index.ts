@@ -4,7 +4,6 @@
  * The reasons are in docs/internals/design/jmap.md.
  */
 
-import { assert } from '../../base/assert.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { addListener } from '../../base/listener-sets.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -70,9 +69,7 @@ export class EmailIndex {
    * folders. Throws the journal's other Problems.
    */
   async catchUp(mailboxId: number, pacer: Pacer, readableIds?: ReadonlySet<number>, extent: Extent = 'all') {
-    const { queries, clock, store } = this.#parts;
-    if (!queries.emails.hasTables) await store.migrate();
-    assert(queries.emails.hasTables, 'JMAP is offered only at a format level that has the index');
+    const { clock } = this.#parts;
     this.#byMailbox.get(mailboxId)?.retryDamaged(clock.monotonicMs());
     if (readableIds !== undefined) this.#backlogOf(mailboxId).include(readableIds);
     const pass = new IndexPass(this.#parts, mailboxId, pacer);

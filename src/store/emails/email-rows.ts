@@ -289,10 +289,6 @@ export class EmailRows {
     return this.#checked('email_outline', SQL.outline, mailboxId, hash)[0]?.[3] as string | undefined;
   }
 
-  get hasTables(): boolean {
-    return this.#database.has('email_message');
-  }
-
   #missingMessages(sql: string, mailboxId: number, { folderId, first, last }: Comparison, ...values: Column[]) {
     return this.#values(sql, mailboxId, folderId, first, last, ...values).map(
       (row): MissingMessage => ({
@@ -309,7 +305,7 @@ export class EmailRows {
   }
 
   #checked(table: MigratedTable, sql: string, ...values: Column[]): readonly Row[] {
-    return this.hasTables ? this.#database.rows.all(table, this.#statement(sql), ...values) : [];
+    return this.#database.rows.all(table, this.#statement(sql), ...values);
   }
 
   #values(sql: string, ...values: Column[]): readonly Row[] {

@@ -37,15 +37,9 @@ const IS_LINK = `substr(value, 1, 1) = '${LINK}'`;
 
 export class ThreadRows {
   readonly #rows: TableRows;
-  readonly #database: Database;
 
   constructor(database: Database) {
-    this.#database = database;
     this.#rows = new TableRows(database, 'thread_key');
-  }
-
-  get hasTable(): boolean {
-    return this.#database.has('thread_key');
   }
 
   value(mailboxId: number, key: string): string | undefined {

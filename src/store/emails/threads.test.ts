@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { present } from '../../base/assert.ts';
-import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { savedData } from '../data/mailbox-data.ts';
 import { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import { Queries } from '../queries.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
+import { activated, asOldData } from '../testing/old-data.ts';
 import { move } from '../testing/store-moves.ts';
 import { makeMailbox, makeWorld, newMessage, type World } from '../testing/store-world.ts';
 import { threadLimits } from './limits.ts';
@@ -26,14 +26,13 @@ function message(outline: string, flags = 0) {
   return newMessage('', { bytes, structure: parseMessage(bytes), flags });
 }
 
-async function open(epoch = 1, formatLevel = HIGHEST_LEVEL): Promise<World> {
-  const world = makeWorld({ seed: epoch, packBytes: 1 << 24, journal: new MemoryJournal({ epoch, formatLevel }) });
-  await world.store.migrate();
+async function open(epoch = 1): Promise<World> {
+  const world = makeWorld({ seed: epoch, packBytes: 1 << 24, journal: new MemoryJournal({ epoch }) });
   return world;
 }
 
-async function start(formatLevel?: number): Promise<World> {
-  const world = await open(1, formatLevel);
+async function start(): Promise<World> {
+  const world = await open();
   await makeMailbox(world.store, ANNA);
   return world;
 }
@@ -70,6 +69,17 @@ const groupsOf = (threads: Record<string, string>): string =>
     .map((names) => names.join(''))
     .join(' ');
 
+/** Migrates a mailbox with this mail from schema 28, in which each message has the thread id that it names. */
+async function upgradedWith(outlines: string): Promise<{ world: World; before: Record<string, string> }> {
+  const today = await start();
+  await add(today, outlines);
+  const old = asOldData(today, { schemaVersion: 28, packBytes: 1 << 24 });
+  const ids = outlines
+    .split(' ')
+    .map((each, at) => [each[0], `T${Buffer.from(old.store.messageIdentities.of(at + 1).threadId).toString('hex')}`]);
+  return { world: activated(old), before: Object.fromEntries(ids) };
+}
+
 const CONVERSATION = ['a', 'b>a:a', 'c>b:b,a', 'd>c:c', 'e>d', 'f>e:d,e'];
 
 test('threads: replies that lack the first message, in any order and folder: are one thread at the first read', async () => {
@@ -99,14 +109,10 @@ test('threads: a client reads after each message: oldest or newest first gives o
   await fc.assert(property, { numRuns: 15, examples: ordered.map((outlines) => [outlines]) });
 });
 
-test('threads: mail from before the format level: keeps its ids through the upgrade or a move, and new replies join it', async () => {
+test('threads: mail from before the links: keeps its ids through the upgrade or a move, and new replies join it', async () => {
   for (const isMoved of [false, true]) {
-    let world = await start(neededLevel.threadLinks - 1);
-    await add(world, 'a b>a c>b');
-    const before = await threadsOf(world);
+    let { world, before } = await upgradedWith('a b>a c>b');
     assert.equal(groupsOf(before), 'ab c');
-    Object.assign(world.journal, { formatLevel: HIGHEST_LEVEL });
-    await world.store.migrate();
     if (isMoved) {
       const target = await open(2);
       await move(world.store, target.store, annaOf(world).guid);
@@ -164,12 +170,9 @@ test('threads: much mail comes and goes: its rows are removed, and the other thr
 
 test('threads: the newest replies are decided first: older mail joins them, and settled mail keeps its ids', async () => {
   for (const isUpgraded of [false, true]) {
-    const world = await start(isUpgraded ? neededLevel.threadLinks - 1 : undefined);
-    await add(world, isUpgraded ? 's>p' : 's>q');
-    const { store, journal } = world;
-    const before = isUpgraded ? await threadsOf(world) : {};
-    Object.assign(journal, { formatLevel: HIGHEST_LEVEL });
-    await store.migrate();
+    const { world, before } = isUpgraded ? await upgradedWith('s>p') : { world: await start(), before: {} };
+    if (!isUpgraded) await add(world, 's>q');
+    const { store } = world;
     await add(world, 'a b>a c>b d>c e>d p>o r>p', 'Archive');
     const { id: mailboxId } = annaOf(world);
     const rows = store.messages(store.folderByName(mailboxId, 'Archive')?.id ?? 0, 4, 7, 4);

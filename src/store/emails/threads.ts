@@ -1,11 +1,3 @@
-/**
- * Decides the thread ids of a mailbox's messages. A message names its thread itself (mail/message/identity.ts), but
- * some programs leave the first message out of References. Such a reply gets a link to the thread of the others.
- *
- * Readers do this work before they show a thread id, as for the email index. They first learn the ids of all new
- * messages, because a parent may be in a later folder, and then decide. See docs/internals/design/log-and-database.md.
- */
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { isMailFolder } from '../../mail/collection-names.ts';
 import { conversationKeys } from '../../mail/message/identity.ts';
@@ -19,9 +11,8 @@ import { ThreadPlan } from './thread-plan.ts';
 import { firstState, LINK, progressKey, type ThreadRows } from './thread-rows.ts';
 
 export interface ThreadSource {
-  readonly messageIdentities: Pick<MessageIdentities, 'isOffered' | 'of'>;
+  readonly messageIdentities: Pick<MessageIdentities, 'of'>;
   readonly stored: Pick<StoredMessages, 'uncheckedHeader'>;
-  migrate(): Promise<void>;
 }
 
 /** A folder's progress has the last UID of each pass, in this order. */
@@ -47,8 +38,6 @@ export class Threads {
 
   /** Covers the present messages. `folderIds`: only these can have new ones. Throws the journal's Problems. */
   async catchUp(mailboxId: number, pacer: Pacer, folderIds?: Iterable<number>): Promise<void> {
-    if (!this.#isOffered) return;
-    if (!this.#rows.hasTable) await this.#store.migrate();
     await this.#clear(mailboxId, pacer);
     const isFirst = this.#rows.state(mailboxId).phase === 'learning';
     if (isFirst) await this.#pass('learn', this.#folders(mailboxId), pacer);
@@ -66,7 +55,7 @@ export class Threads {
 
   /** Whether `catchUp` would begin with a pass over more than `count` messages. */
   hasManyToLearn(mailboxId: number, count: number): boolean {
-    if (!this.#isOffered || this.#rows.state(mailboxId).phase === 'linking') return false;
+    if (this.#rows.state(mailboxId).phase === 'linking') return false;
     return this.#folders(mailboxId).reduce((sum, { messageCount }) => sum + messageCount, 0) > count;
   }
 
@@ -75,8 +64,7 @@ export class Threads {
    * threads later. Throws the journal's Problems.
    */
   async decideEarly(mailboxId: number, bodyIds: readonly number[], pacer: Pacer): Promise<void> {
-    if (!this.#isOffered || bodyIds.length === 0) return;
-    if (!this.#rows.hasTable) await this.#store.migrate();
+    if (bodyIds.length === 0) return;
     const { settledBodyId, phase } = this.#rows.state(mailboxId);
     const keys = new Set<string>();
     const learn = () =>
@@ -104,17 +92,12 @@ export class Threads {
   decideNow(mailboxId: number, bodyId: number, ownId: Uint8Array): Uint8Array {
     const key = hex(ownId);
     if (this.#rows.value(mailboxId, key) === '') return ownId;
-    if (this.#isOffered && this.#rows.hasTable)
-      this.#record(mailboxId, (plan) => {
-        if (plan.threadOf(key) !== undefined) return;
-        this.#visit('learn', plan, bodyId);
-        plan.decide(key);
-      });
+    this.#record(mailboxId, (plan) => {
+      if (plan.threadOf(key) !== undefined) return;
+      this.#visit('learn', plan, bodyId);
+      plan.decide(key);
+    });
     return this.of(mailboxId, ownId);
-  }
-
-  get #isOffered(): boolean {
-    return this.#port.state().formatLevel >= neededLevel.threadLinks;
   }
 
   /** Learns the settled messages that may have one of these keys. The second round finds those that were moved. */

@@ -5,7 +5,6 @@
  * remains as a name (\Noselect). INBOX cannot be deleted, and renaming it moves its messages.
  */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { canonicalAddress } from '../../mail/address.ts';
@@ -140,9 +139,6 @@ export function planRename(state: PlanContext, mailboxId: number, fromName: stri
 export function planDelete(state: PlanContext, mailboxId: number, wanted: string): FactOf<'FoldersDeleted'> {
   const folder = folderNamed(state, mailboxId, wanted);
   if (folder.name === INBOX) throw invalidName(folder.name);
-  if (state.formatLevel < neededLevel.freeFolders && state.queries.foldersBelow(mailboxId, folder.name).length > 0) {
-    throw new Problem('FolderNotEmpty', `Cannot delete ${folder.name}: it has children. Delete them first.`);
-  }
   return { type: 'FoldersDeleted', folderIds: [folder.id] };
 }
 
@@ -315,8 +311,7 @@ export function folderNamed(state: PlanContext, mailboxId: number, wanted: strin
  */
 function nameToKeep(state: PlanContext, mailboxId: number, wanted: string, leaving = new Set<string>()): string {
   const name = checkedName(wanted);
-  const hasOneSpelling = isAscii(name) || state.formatLevel < neededLevel.freeFolders;
-  if (hasOneSpelling) return validName(name);
+  if (isAscii(name)) return validName(name);
   const staying = state.queries.folderNames(mailboxId).filter((known) => !leaving.has(known));
   return spelledLike(staying, name);
 }

@@ -3,7 +3,6 @@
  * command's change, and is forgotten if that one is missing. A wrapper record would complicate every reader of the log.
  */
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { uidPairs } from '../database/fact-fields.ts';
 
 /** 16 bytes that identify the client's connection, and 8 for the offset of the command's end in its input. */
@@ -19,7 +18,6 @@ export const commandKinds = {
   /** A long command takes several changes, which `part` numbers in ascending order. */
   CommandNoted: {
     kind: 80,
-    level: neededLevel.commandIds,
     fields: { commandId: b.raw(COMMAND_ID_BYTES), part: b.varint, notedMs: b.varint, ...answerFields },
   },
 };

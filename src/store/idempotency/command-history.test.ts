@@ -1,4 +1,5 @@
 /** A copy dies while commands are under way: said to the next one again, each is done once and answered as it was. */
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,6 +20,8 @@ import { Replayer } from '../replay.ts';
 import { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { MemoryPacks } from '../testing/memory-packs.ts';
+import { mountStore } from '../testing/mount-store.ts';
+import { asOldData, without } from '../testing/old-data.ts';
 import { makeMailbox, makeWorld, newMessage, SIGNATURE, TestClock, type World } from '../testing/store-world.ts';
 import { commandId } from './command-history.ts';
 
@@ -27,7 +30,7 @@ const CONNECTION = Buffer.alloc(16, 5);
 const first: IdempotencyKey = { id: commandId(CONNECTION, 40) };
 
 function worldOf(): World {
-  return makeWorld({ journal: new MemoryJournal({ formatLevel: 5 }), pieceSizes: PIECES });
+  return makeWorld({ pieceSizes: PIECES });
 }
 
 /** The copy that leads next, with the first `count` records of the one before. */
@@ -39,7 +42,7 @@ function takeover({ journal }: World, count: number): StorageGroup {
   const about = { previousEndLsn: database.appliedLsn, previousChain: 0, host: 'node2', incarnation: 1, timeMs: 1 };
   const started = encodeFact({ type: 'EpochStarted', epoch: 2, ...about, uidJump: 0 });
   replayer.apply({ lsn: makeLsn(2, 1), ...started });
-  const next = new MemoryJournal({ epoch: 2, formatLevel: 5 });
+  const next = new MemoryJournal({ epoch: 2 });
   next.append(started.kind, started.payload);
   const clock = new TestClock();
   return new StorageGroup({ database, packs, journal: next, clock, random: new SeededRandom(2), pieceSizes: PIECES });
@@ -131,8 +134,8 @@ async function appendUnderWay(lacking: number) {
 }
 
 for (const [where, lacking] of [
-  ['before its note', 2],
-  ['behind its note', 1],
+  ['before its note', 3],
+  ['behind its note', 2],
 ] as const) {
   test(`command memory: APPEND, the logs part ${where}: said again, it is not brought back, even when deleted`, async () => {
     const { next, inbox, sayAgain, bringBack } = await appendUnderWay(lacking);
@@ -153,7 +156,7 @@ for (const [where, lacking] of [
 }
 
 test('command memory: APPEND that the next copy cannot take: it is not refused, because it may come back', async () => {
-  const { next } = await appendUnderWay(2);
+  const { next } = await appendUnderWay(3);
   const again = next.append(9_999, [newMessage('a')], { ...first, saidSinceLsn: makeLsn(2, 1) });
   await assert.rejects(again, { code: 'CommandForgotten' });
 });
@@ -184,21 +187,13 @@ test('command memory: an INBOX was renamed, and mail has come since: said again,
   assert.deepEqual([...store.uids(inbox.id)], [2]);
 });
 
-test('command memory: below its format level: nothing is noted, and the records are those of before', async () => {
-  const { store, journal } = makeWorld({ journal: new MemoryJournal({ formatLevel: 4 }) });
-  const { inbox } = await makeMailbox(store, 'ada@example.test');
-  await store.append(inbox.id, [newMessage('x')], first);
-  assert.equal(store.commandsRecordedAt, undefined);
-  assert.ok(journal.records.every((each) => factIfKnown(each)?.type !== 'CommandNoted'));
-});
-
 test('command memory: the database is opened again: what was done is known', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'commands-'));
   const options = { path: join(folder, 'database'), signature: SIGNATURE };
   const packs = new Packs(new MemoryPacks());
-  const journal = new MemoryJournal({ formatLevel: 5 });
+  const journal = new MemoryJournal();
   const open = (database: Database) =>
-    new StorageGroup({ database, packs, journal, clock: new TestClock(), random: new SeededRandom(1) });
+    mountStore({ database, packs, journal, clock: new TestClock(), random: new SeededRandom(1) });
   const database = new Database(options);
   const store = open(database);
   const { inbox } = await makeMailbox(store, 'ada@example.test');
@@ -211,29 +206,26 @@ test('command memory: the database is opened again: what was done is known', asy
   rmSync(folder, { recursive: true });
 });
 
-for (const [formatLevel, table] of [
-  [5, 'annotation'],
-  [7, 'command'],
-] as const) {
-  test(`command memory: level ${formatLevel}: ids are forgotten after hours, and what is forgotten does not count as not done`, async () => {
-    const { store, clock, database } = makeWorld({ journal: new MemoryJournal({ formatLevel }) });
-    await store.migrate();
-    const { inbox } = await makeMailbox(store, 'ada@example.test');
-    const sinceLsn = database.appliedLsn;
-    const idAt = (position: number) => commandId(CONNECTION, position);
-    const add = (position: number) => store.append(inbox.id, [newMessage('x')], { id: idAt(position) });
-    const answerTo = (position: number, saidSinceLsn: number) => store.responseTo({ id: idAt(position), saidSinceLsn });
-    await add(1);
-    clock.nowMs += COMMAND_HALF_MS;
-    await add(2);
-    assert.equal(answerTo(1, sinceLsn)?.pairs[0]?.target, 1);
-    const laterLsn = database.appliedLsn;
-    clock.nowMs += COMMAND_HALF_MS;
-    await add(3);
-    assert.throws(() => answerTo(1, sinceLsn), { code: 'CommandForgotten' });
-    assert.throws(() => answerTo(4, sinceLsn), { code: 'CommandForgotten' });
-    assert.equal(answerTo(5, laterLsn), undefined, 'it was certainly not done');
-    const kept = database.connection.prepare(`SELECT count(*) AS n FROM ${table}`).get();
-    assert.equal(kept?.['n'], 2);
-  });
-}
+test('command memory: ids are forgotten after hours, and what is forgotten does not count as not done', async () => {
+  const world = makeWorld();
+  const { store, clock, database } = world;
+  const { inbox } = await makeMailbox(store, 'ada@example.test');
+  const sinceLsn = database.appliedLsn;
+  const idAt = (position: number) => commandId(CONNECTION, position);
+  const add = (position: number) => store.append(inbox.id, [newMessage('x')], { id: idAt(position) });
+  const answerTo = (position: number, saidSinceLsn: number) => store.responseTo({ id: idAt(position), saidSinceLsn });
+  await add(1);
+  clock.nowMs += COMMAND_HALF_MS;
+  await add(2);
+  assert.equal(answerTo(1, sinceLsn)?.pairs[0]?.target, 1);
+  const laterLsn = database.appliedLsn;
+  clock.nowMs += COMMAND_HALF_MS;
+  await add(3);
+  assert.throws(() => answerTo(1, sinceLsn), { code: 'CommandForgotten' });
+  assert.throws(() => answerTo(4, sinceLsn), { code: 'CommandForgotten' });
+  assert.equal(answerTo(5, laterLsn), undefined, 'it was certainly not done');
+  const count = ({ connection }: Database, table: string) => connection.prepare(`SELECT 1 FROM ${table}`).all().length;
+  assert.equal(count(database, 'command'), 2);
+  const old = asOldData(world, { schemaVersion: 3, rewrite: without('MessagesSaved') });
+  assert.equal(count(old.database, 'annotation'), 2, 'also in the replay of an old log');
+});

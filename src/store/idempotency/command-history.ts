@@ -8,7 +8,6 @@
  */
 import { decodeStart } from '../../base/binary.ts';
 import { ByteWriter } from '../../base/bytes.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { UidPairs } from '../database/fact-fields.ts';
 import { runsOf } from '../database/uid-ranges.ts';
@@ -37,13 +36,13 @@ export function knownResponse(
   return undefined;
 }
 
-/** Goes directly before the fact that it describes. Empty without a key, or if the format level is too low. */
+/** Goes directly before the fact that it describes. Empty without a key. */
 export function planCommandRecord(
-  { formatLevel, wallMs }: PlanContext,
+  { wallMs }: PlanContext,
   once: IdempotencyKey | undefined,
   { uidValidity, pairs }: CommandResponse = { uidValidity: 0, pairs: [] },
 ): readonly FactOf<'CommandNoted'>[] {
-  if (once === undefined || formatLevel < neededLevel.commandIds) return [];
+  if (once === undefined) return [];
   const { id: commandId, part = 0 } = once;
   return [{ type: 'CommandNoted', commandId, part, notedMs: Math.floor(wallMs), uidValidity, pairs }];
 }

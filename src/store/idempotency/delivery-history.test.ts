@@ -4,15 +4,13 @@ import { DAY_MS } from '../../base/units.ts';
 import { DivergentTail } from '../delivery/divergent-tail.ts';
 import { decodeFact } from '../facts.ts';
 import { Queries } from '../queries.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, SIGNATURE, type World } from '../testing/store-world.ts';
 
 const NOW_MS = 1_700_000_000_000;
 const ADA = 'ada@example.test';
 
 async function newWorld(): Promise<World> {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 2 }) });
-  await world.store.migrate();
+  const world = makeWorld();
   await makeMailbox(world.store, ADA);
   return world;
 }

@@ -1,11 +1,3 @@
-/**
- * Remembers when a delivery was accepted and which mailboxes have it, so that planning does not deliver it twice. The
- * rule compares two acceptance times and reads no clock, so a copy that replays a year later decides the same.
- *
- * Those times come from the hubs. A hub whose clock is ahead would expire all ids with its first message, so an id must
- * also be old by counted time (passed-time.ts).
- */
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Tally } from '../database/database.ts';
 import type { Fact } from '../facts.ts';
 import type { PlanContext } from '../plan-context.ts';
@@ -24,14 +16,13 @@ export function mayForget(
 }
 
 /** Precedes a delivery without heads, which would otherwise forget ids by their dates in a new storage group. */
-export function planFirstCount({ tally, formatLevel }: PlanContext): readonly Fact[] {
-  const isDue = tally.countedFromLsn === 0 && formatLevel >= neededLevel.passedTime;
-  return isDue ? [{ type: 'TimePassed', passedMs: 0, agedLsn: 0 }] : [];
+export function planFirstCount({ tally }: PlanContext): readonly Fact[] {
+  return tally.countedFromLsn === 0 ? [{ type: 'TimePassed', passedMs: 0, agedLsn: 0 }] : [];
 }
 
 /** Whether a delivery that was recorded after `lsn` is certainly remembered. */
 export function remembersSince({ tally, isMigrated }: Pick<Queries, 'tally' | 'isMigrated'>, lsn: number): boolean {
-  // A new storage group may not have counted yet. Its schema shows that it is past the level at which dates decide.
+  // A new storage group may not have counted yet. Its schema shows that it has no records whose dates decide.
   return lsn >= tally.agedLsn && (isMigrated || (tally.countedFromLsn > 0 && lsn >= tally.countedFromLsn));
 }
 

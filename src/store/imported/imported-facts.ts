@@ -1,9 +1,6 @@
 /** The records for what imported mail keeps from its old server (imported-rows.ts). The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { type FactsOf, flagFields, id, optionalString, uid } from '../database/fact-fields.ts';
-
-const level = neededLevel.importedIds;
 
 /** A POP3 id. RFC 1939 allows 70 characters, but Dovecot sends longer file names, and clients have stored them. */
 export const UIDL = /^[!-~]{1,255}$/;
@@ -27,11 +24,10 @@ export type ImportedFact = FactsOf<typeof importedKinds>;
 
 export const importedKinds = {
   /** An empty folder gets a UIDVALIDITY of our counter, and its UIDs start at 1 again. */
-  FolderRestarted: { kind: 181, level, fields: { folderId: id, uidValidity: b.u32 } },
+  FolderRestarted: { kind: 181, fields: { folderId: id, uidValidity: b.u32 } },
   /** Sets the row of `name` and `oldValidity`. With `isEnded`, or with folder 0, the row refers to no folder. */
   FolderImported: {
     kind: 182,
-    level,
     fields: {
       mailboxId: id,
       name: b.string,
@@ -42,5 +38,5 @@ export const importedKinds = {
       isEnded: b.boolean,
     },
   },
-  MessagesImported: { kind: 183, level, fields: { folderId: id, messages: b.list(importedMessage) } },
+  MessagesImported: { kind: 183, fields: { folderId: id, messages: b.list(importedMessage) } },
 };

@@ -61,7 +61,7 @@ export class ImportedMail {
 
   /**
    * Returns null if the folder adopts the UIDs of `old` or still has them, and otherwise the reason why it cannot.
-   * Problem('FormatLevelTooLow' | 'FolderNotFound')
+   * Problem('FolderNotFound')
    */
   begin(folderId: number, old: OldFolderIds): Promise<IdRefusal | null> {
     return this.#port.change((state) => {

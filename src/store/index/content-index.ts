@@ -18,11 +18,7 @@ export interface TextMatches {
   readonly found: Uint32Array;
   /** The messages that the index cannot decide. The caller must read them. */
   readonly open: Uint32Array;
-  /**
-   * The subset of `open` that does not contain the text according to an index of an older version. The caller reads
-   * these messages too, unless there are too many.
-   */
-  readonly unlikely: Uint32Array;
+  readonly unlikely?: Uint32Array;
 }
 
 export interface FolderMatches {

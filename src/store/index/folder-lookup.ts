@@ -4,9 +4,9 @@
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { Steps } from '../../base/async/turns.ts';
-import { INDEX_LOOKUP, MAX_DELIVERY_INBOXES } from '../limits.ts';
+import { INDEX_LOOKUP } from '../limits.ts';
 import type { FolderMatches, TextMatches, TextQuery } from './content-index.ts';
-import { type FolderBodies, type IndexFile, numbersOf, prepare, VERDICT } from './index-file.ts';
+import { numbersOf, prepare, VERDICT } from './index-file.ts';
 import type { SearchIndex } from './search-index.ts';
 
 interface Page {
@@ -17,27 +17,18 @@ interface Page {
 
 export class FolderLookup {
   readonly #index: SearchIndex;
-  readonly #former: IndexFile | undefined;
+  readonly #former: SearchIndex | undefined;
   readonly #folder: StatementSync;
   readonly #page: StatementSync;
-  readonly #range: StatementSync;
-  readonly #withTnef: StatementSync;
 
-  constructor(reader: DatabaseSync, index: SearchIndex, former: IndexFile | undefined) {
+  constructor(reader: DatabaseSync, index: SearchIndex, former: SearchIndex | undefined) {
     this.#index = index;
     this.#former = former;
-    this.#folder = prepare(reader, 'SELECT uid_next, message_count FROM folder WHERE id = ?');
+    this.#folder = prepare(reader, 'SELECT uid_next FROM folder WHERE id = ?');
     this.#page = prepare(
       reader,
       `SELECT json_group_array(uid), json_group_array(body)
         FROM (SELECT uid, body FROM message WHERE folder = ? AND uid > ? AND uid < ? ORDER BY uid LIMIT ?)`,
-    );
-    this.#range = prepare(reader, 'SELECT min(body), max(body) FROM message WHERE folder = ?');
-    // A stored MIME structure contains this subtype as plain text, so a byte search finds it.
-    this.#withTnef = prepare(
-      reader,
-      `SELECT json_group_array(id) FROM body
-        WHERE id IN (SELECT value FROM json_each(?)) AND instr(structure, CAST('ms-tnef' AS BLOB))`,
     );
   }
 
@@ -48,10 +39,10 @@ export class FolderLookup {
   *search(folderId: number, queries: readonly TextQuery[]): Steps<FolderMatches | undefined> {
     const row: unknown = this.#folder.get(folderId);
     if (row === undefined) return undefined;
-    const [uidNext, messages] = row as readonly [number, number];
+    const [uidNext] = row as readonly [number];
     const { indexedLsn } = this.#index;
     const inIndex = this.#index.lookUp(queries);
-    const inFormer = this.#former?.lookUp(queries, this.#bodiesOf(folderId, messages));
+    const inFormer = this.#former?.lookUp(queries);
     const pages: Page[] = [];
     for (let afterUid: number | undefined = 0; afterUid !== undefined; ) {
       const page: unknown = this.#page.get(folderId, afterUid, uidNext, INDEX_LOOKUP.messages);
@@ -70,18 +61,6 @@ export class FolderLookup {
     }
     return { uidNext, indexedLsn, answers: queries.map((_, query) => matchesOf(pages, query)) };
   }
-
-  #bodiesOf(folderId: number, messages: number): FolderBodies {
-    return {
-      messages,
-      range: () => {
-        const [first, last] = this.#range.get(folderId) as unknown as readonly [number | null, number | null];
-        // Heads get the ids just after the body that they share, so the range is extended down to include that body.
-        return { first: Math.max(0, (first ?? 0) - MAX_DELIVERY_INBOXES), last: last ?? 0 };
-      },
-      withTnef: (bodyIds) => numbersOf(this.#withTnef.get(JSON.stringify(bodyIds))),
-    };
-  }
 }
 
 function copyTo(target: Uint8Array | undefined, places: readonly number[], verdicts: Uint8Array): void {
@@ -89,21 +68,16 @@ function copyTo(target: Uint8Array | undefined, places: readonly number[], verdi
 }
 
 function matchesOf(pages: readonly Page[], query: number): TextMatches {
-  const uidsWith = (least: number, most: number): Uint32Array => {
+  const uidsWith = (wanted: number): Uint32Array => {
     const all = new Uint32Array(pages.length * INDEX_LOOKUP.messages);
     let count = 0;
     for (const { uids, verdicts } of pages) {
       const own = verdicts[query] ?? [];
       for (let place = 0; place < uids.length; place++) {
-        const verdict = own[place] ?? VERDICT.open;
-        if (verdict >= least && verdict <= most) all[count++] = uids[place] ?? 0;
+        if ((own[place] ?? VERDICT.open) === wanted) all[count++] = uids[place] ?? 0;
       }
     }
     return all.slice(0, count);
   };
-  return {
-    found: uidsWith(VERDICT.found, VERDICT.found),
-    open: uidsWith(VERDICT.unlikely, VERDICT.open),
-    unlikely: uidsWith(VERDICT.unlikely, VERDICT.unlikely),
-  };
+  return { found: uidsWith(VERDICT.found), open: uidsWith(VERDICT.open) };
 }

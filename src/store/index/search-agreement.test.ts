@@ -14,14 +14,10 @@ import { searchInBytes } from '../../mail/search/search-in-bytes.ts';
 import type { BodyPlace } from '../bodies/pack-entry.ts';
 import { enableRowSums } from '../database/row-sum.ts';
 import { INDEX_LOOKUP } from '../limits.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, SIGNATURE } from '../testing/store-world.ts';
-import { type IndexFile, VERDICT } from './index-file.ts';
-import { OlderIndex } from './older-index.ts';
+import { VERDICT } from './index-file.ts';
 import { SearchIndex } from './search-index.ts';
 import { SearchIndexer } from './search-indexer.ts';
-import { indexedMessages } from './testing/indexed-messages.ts';
-import { writeOlderIndex } from './testing/older-index-file.ts';
 
 /** Pieces of mails in which the same words are written in every way that a mail program knows. */
 const WORDS =
@@ -136,7 +132,7 @@ function tnefMails(): Buffer[] {
 
 /** An inbox of more than one page. A third of its mail was delivered, and so has a head. */
 async function filledInbox() {
-  const { store, database, packs } = makeWorld({ journal: new MemoryJournal({ formatLevel: 2 }) });
+  const { store, database, packs } = makeWorld();
   const { inbox } = await makeMailbox(store, 'jo@example.test');
   const filler = Array.from({ length: INDEX_LOOKUP.messages - 40 }, (_, at) => newMessage(`note ${at}`));
   await store.append(inbox.id, filler);
@@ -149,47 +145,33 @@ async function filledInbox() {
   const reader = new DatabaseSync(':memory:');
   enableRowSums(reader);
   reader.deserialize(database.connection.serialize());
-  const rows = reader.prepare('SELECT uid, body FROM message ORDER BY uid').all();
+  const rows = reader.prepare('SELECT uid, body FROM message WHERE folder = ? ORDER BY uid').all(inbox.id);
   const messages = rows.map((row) => ({ uid: Number(row['uid']), bytes: store.body(Number(row['body'])) }));
   const readBody = (place: BodyPlace) => packs.read(place);
   return { folderId: inbox.id, messages, source: { reader, readBody } };
 }
 
-test('search: while an index of version 3, 4 or 5 is replaced: both together say what the mails say', async () => {
+test('search: while an index is replaced: both together say what the mails say', async () => {
   const { folderId, messages, source } = await filledInbox();
   const request: TextKey[] = [...fc.sample(keys, { seed: 2, numRuns: 60 }), { key: 'body', text: 'packed' }];
   const expected = request.map((key) => messages.filter(({ bytes }) => holds(key, bytes)).map(({ uid }) => uid));
   assert.equal(expected.at(-1)?.length, 3);
   const queries = request.map((key) => ({ field: key.key, text: key.text }));
-  const formerOf = (version: number): IndexFile => {
-    const connection = new DatabaseSync(':memory:');
-    const documents = indexedMessages(source);
-    if (version === 5) {
-      const index = new SearchIndex(connection, SIGNATURE);
-      for (const document of documents) index.change(() => index.add(document));
-      return index;
+  const former = new SearchIndex(new DatabaseSync(':memory:'), SIGNATURE);
+  const formerIndexer = new SearchIndexer({ ...source, index: former });
+  while (formerIndexer.step());
+  const index = new SearchIndex(new DatabaseSync(':memory:'), SIGNATURE);
+  const indexer = new SearchIndexer({ ...source, index, former });
+  for (let step = 0, isBehind = true; isBehind; step++) {
+    isBehind = indexer.step();
+    if (step % 4 !== 0 && isBehind) continue;
+    const answers = runToEnd(indexer.search(folderId, queries))?.answers ?? assert.fail('It has no answer');
+    for (const [at, { found, open }] of answers.entries()) {
+      const read = expected[at]?.filter((uid) => open.includes(uid)) ?? [];
+      const what = `step ${step}: ${JSON.stringify(request[at])}`;
+      assert.deepEqual(new Set([...found, ...read]), new Set(expected[at]), what);
     }
-    const unpacked = documents.map((each) => ({ ...each, text: each.text.replace('a packed offer', '') }));
-    writeOlderIndex(connection, version, version === 3 ? unpacked : documents);
-    return new OlderIndex(connection, version);
-  };
-  for (const version of [3, 4, 5]) {
-    const index = new SearchIndex(new DatabaseSync(':memory:'), SIGNATURE);
-    const indexer = new SearchIndexer({ ...source, index, former: formerOf(version) });
-    for (let step = 0, isBehind = true; isBehind; step++) {
-      isBehind = indexer.step();
-      if (step % 4 !== 0 && isBehind) continue;
-      const answers = runToEnd(indexer.search(folderId, queries))?.answers ?? assert.fail('It has no answer');
-      for (const [at, { found, open, unlikely }] of answers.entries()) {
-        const read = expected[at]?.filter((uid) => open.includes(uid)) ?? [];
-        const what = `version ${version}, step ${step}: ${JSON.stringify(request[at])}`;
-        assert.deepEqual([new Set([...found, ...read]), unlikely.length], [new Set(expected[at]), 0], what);
-      }
-      const opened = answers.reduce((sum, { open }) => sum + open.length, 0);
-      assert.ok(
-        opened < (messages.length * queries.length) / 5,
-        `version ${version}, step ${step}: ${opened} are open`,
-      );
-    }
+    const opened = answers.reduce((sum, { open }) => sum + open.length, 0);
+    assert.ok(opened < (messages.length * queries.length) / 5, `step ${step}: ${opened} are open`);
   }
 });

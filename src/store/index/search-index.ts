@@ -15,8 +15,8 @@ import { searchPieces, wordsOf } from '../../mail/search/search-words.ts';
 import { MAX_INDEXED_CHARACTERS } from '../limits.ts';
 import type { TextField, TextQuery } from './content-index.ts';
 import {
+  type BodyRange,
   INDEX_VERSION,
-  IndexFile,
   type Lookup,
   madeBy,
   metaValue,
@@ -54,10 +54,13 @@ export interface IndexedMessage {
 /** A query's verdict on the records of each table that it concerns. Undefined: the index cannot tell. */
 type Tests = Partial<Record<Table, (record: RecordCursor) => number>> | undefined;
 
-export class SearchIndex extends IndexFile {
+export class SearchIndex {
+  /** The database's `erasedLsn` when this file was created. */
+  readonly erasedLsn: number;
   readonly #connection: DatabaseSync;
   readonly #vocabulary: Vocabulary;
   readonly #tables: Readonly<Record<Table, RecordTable>>;
+  readonly #documents: StatementSync;
   readonly #insertDocument: StatementSync;
   readonly #removeDocument: StatementSync;
   readonly #setMeta: StatementSync;
@@ -66,8 +69,8 @@ export class SearchIndex extends IndexFile {
 
   /** The file must be empty, or of this version. Throws the Problems of `openIndexFile`. */
   constructor(connection: DatabaseSync, signature: Uint8Array, erasedLsn = 0) {
-    if (openIndexFile(connection, signature) === undefined) createSchema(connection, signature, erasedLsn);
-    super(connection);
+    if (openIndexFile(connection, signature) === 'empty') createSchema(connection, signature, erasedLsn);
+    this.erasedLsn = Number(metaValue(connection, 'erased_lsn') ?? 0);
     this.#connection = connection;
     this.#vocabulary = new Vocabulary(connection);
     const table = (name: Table) => new RecordTable(connection, name);
@@ -76,6 +79,7 @@ export class SearchIndex extends IndexFile {
       body_words: table('body_words'),
       header_words: table('header_words'),
     };
+    this.#documents = prepare(connection, 'SELECT id, crc32 FROM document WHERE id BETWEEN ? AND ? ORDER BY id');
     this.#insertDocument = prepare(connection, 'INSERT INTO document VALUES (?, ?)');
     this.#removeDocument = prepare(connection, 'DELETE FROM document WHERE id = ?');
     this.#setMeta = prepare(connection, "INSERT OR REPLACE INTO meta VALUES ('last_body', ?), ('indexed_lsn', ?)");
@@ -92,14 +96,24 @@ export class SearchIndex extends IndexFile {
     return this.#indexedLsn;
   }
 
-  override change(work: () => void, options?: { goesOn?: boolean }): void {
-    const saved = (): void => {
+  /** The checksums of the indexed bodies in the range, by body id. */
+  documents(range: BodyRange): ReadonlyMap<number, number> {
+    const rows: unknown = this.#documents.all(range.first, range.last);
+    return new Map(rows as readonly [number, number][]);
+  }
+
+  /**
+   * Runs `work` in a transaction. With `goesOn`, the transaction stays open for the next change, and searches already
+   * see its contents. Any error rolls the index back to its last commit.
+   */
+  change(work: () => void, { goesOn = false } = {}): void {
+    try {
+      if (!this.#connection.isTransaction) this.#connection.exec('BEGIN IMMEDIATE');
       work();
       this.#vocabulary.save();
-    };
-    try {
-      super.change(saved, options);
+      if (!goesOn) this.#connection.exec('COMMIT');
     } catch (error) {
+      if (this.#connection.isTransaction) this.#connection.exec('ROLLBACK');
       this.#load();
       this.#vocabulary.rolledBack();
       throw error;
@@ -132,6 +146,7 @@ export class SearchIndex extends IndexFile {
     this.#insertDocument.run(bodyId, crc32);
   }
 
+  /** Call it inside `change`. */
   remove(bodyId: number): void {
     if (Number(this.#removeDocument.run(bodyId).changes) === 0) return;
     for (const table of TABLES) this.#tables[table].remove(bodyId);
@@ -144,6 +159,7 @@ export class SearchIndex extends IndexFile {
     this.#indexedLsn = indexedLsn;
   }
 
+  /** The index may change between calls of the returned function, and between their steps. */
   lookUp(queries: readonly TextQuery[]): Lookup {
     const tests = queries.map((query) => testsOf(query, this.#vocabulary));
     const tables = this.#tables;

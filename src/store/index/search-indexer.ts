@@ -26,13 +26,13 @@ import {
 } from '../limits.ts';
 import type { FolderMatches, TextQuery } from './content-index.ts';
 import { FolderLookup } from './folder-lookup.ts';
-import { type BodyRange, type IndexFile, prepare } from './index-file.ts';
+import { type BodyRange, prepare } from './index-file.ts';
 import type { SearchIndex } from './search-index.ts';
 
 export interface IndexerOptions {
   readonly index: SearchIndex;
-  /** The index that is being replaced, because it is of another version or from before an erasure. */
-  readonly former?: IndexFile | undefined;
+  /** The index that is being replaced, because it is from before an erasure. */
+  readonly former?: SearchIndex | undefined;
   /** A connection from openReader to the copy's database. Only this object uses it. */
   readonly reader: DatabaseSync;
   /** Returns the body's verified bytes, which are valid until the next call. Undefined if they cannot be read. */
@@ -213,7 +213,7 @@ function oneBatch(found: unknown): { readonly rows: readonly BodyRow[]; readonly
 
 /** Removes the documents in `range` that are not `wanted` with their checksum. Returns all that were there. */
 function removeOthers(
-  file: IndexFile,
+  file: SearchIndex,
   range: BodyRange,
   wanted: ReadonlyMap<number, number>,
 ): ReadonlyMap<number, number> {

@@ -1,12 +1,12 @@
 /** A database says the same of people, commands and the outbox, wherever in its history the migration stands. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { Packs } from '../bodies/packs.ts';
 import { Database } from '../database/database.ts';
-import { planMigrations } from '../database/migrations.ts';
+import { migrationsUpTo, SCHEMA_VERSION_WITH_OWN_TABLES } from '../database/migrations.ts';
 import { SCHEMA_VERSION } from '../database/schema.ts';
 import { encodeFact } from '../facts.ts';
 import { commandId } from '../idempotency/command-history.ts';
@@ -16,6 +16,7 @@ import { Queries } from '../queries.ts';
 import { Replayer } from '../replay.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { MemoryPacks } from '../testing/memory-packs.ts';
+import { asOldData, without } from '../testing/old-data.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, SIGNATURE, type World } from '../testing/store-world.ts';
 
 const ADDRESSES = Array.from({ length: 14 }, (_, index) => `p${index}@example.test`);
@@ -23,11 +24,17 @@ const IDS = Array.from({ length: 40 }, (_, index) => index + 1);
 const STEPS = 150;
 const CONNECTION = Buffer.alloc(16, 3);
 const idsOf = (list: readonly { id: number }[]): number[] => list.map(({ id }) => id);
-const worldAtSix = (seed: number): World => makeWorld({ journal: new MemoryJournal({ formatLevel: 6 }), seed });
 
-/** What administrators, clients and moves do at level 6. Much of it is refused, which is as good. */
+/** Leaves out the records of tables that annotations never held. */
+const annotated = (world: World): World =>
+  asOldData(world, {
+    schemaVersion: SCHEMA_VERSION,
+    rewrite: without('AccountSet', 'MeetingChecksSet', 'MessagesSaved', 'ThreadKeysSet'),
+  });
+
+/** What administrators, clients and moves do. Much of it is refused, which is as good. */
 async function history(seed: number): Promise<World> {
-  const [world, other, random] = [worldAtSix(seed), worldAtSix(seed + 1_000), new SeededRandom(seed)];
+  const [world, other, random] = [makeWorld({ seed }), makeWorld({ seed: seed + 1_000 }), new SeededRandom(seed)];
   const { store } = world;
   const { recipients, outbox, departing, arriving } = store;
   const one = <T>(list: readonly T[], otherwise: T): T => list[random.below(list.length || 1)] ?? otherwise;
@@ -72,14 +79,16 @@ async function history(seed: number): Promise<World> {
       if (!isProblem(error) || error.code === 'RecordNotApplied') throw error;
     }
   }
-  return world;
+  return annotated(world);
 }
 
 /** All records, with those of the migrations before the record number `at`. */
 function replayed({ journal }: World, at: number): Database {
   const database = new Database({ path: ':memory:', signature: SIGNATURE });
   const replayer = new Replayer({ database, packs: new Packs(new MemoryPacks()) });
-  const steps = planMigrations(SCHEMA_VERSION, neededLevel.migrations).map((fact) => encodeFact(fact));
+  const steps = migrationsUpTo(SCHEMA_VERSION_WITH_OWN_TABLES).map(({ version }) =>
+    encodeFact({ type: 'SchemaMigrated', version }),
+  );
   const records = [...journal.records.slice(0, at), ...steps, ...journal.records.slice(at)];
   for (const [index, { kind, payload }] of records.entries())
     replayer.apply({ kind, payload, lsn: (journal.records[0]?.lsn ?? 0) + index });
@@ -127,7 +136,7 @@ test('leaving the annotations: at any place of a history: every answer is as wit
       assert.deepEqual([...left, ...checkSums(file), ...checkRows(file)], [], `seed ${seed}, before record ${at}`);
     }
   }
-  assert.deepEqual([...seen].sort(), Object.keys(answersOf(worldAtSix(1).database)).sort(), 'each was tried');
+  assert.deepEqual([...seen].sort(), Object.keys(answersOf(makeWorld().database)).sort(), 'each was tried');
 });
 
 const DAMAGED: Readonly<Record<string, (store: World['store'], mailboxId: number) => Promise<unknown>>> = {
@@ -138,16 +147,13 @@ const DAMAGED: Readonly<Record<string, (store: World['store'], mailboxId: number
 
 test('leaving the annotations: a row is damaged: the step is refused, and the damage gets no new checksum', async () => {
   for (const [text, change] of Object.entries(DAMAGED)) {
-    const { store, database } = worldAtSix(1);
-    await change(store, (await makeMailbox(store, 'anna@example.test')).mailbox.id);
+    const today = makeWorld();
+    await change(today.store, (await makeMailbox(today.store, 'anna@example.test')).mailbox.id);
+    const { store, database } = annotated(today);
     await store.commitDatabase();
     const image = Buffer.from(database.connection.serialize());
     image.write('1', image.indexOf(text));
-    const journal = new MemoryJournal({ epoch: 2, formatLevel: neededLevel.migrations });
-    await assert.rejects(
-      makeWorld({ image, journal }).store.migrate(),
-      /annotation .* does not agree with its checksum/,
-      text,
-    );
+    const journal = new MemoryJournal({ epoch: 2 });
+    assert.throws(() => makeWorld({ image, journal }), /annotation .* does not agree with its checksum/, text);
   }
 });

@@ -1,8 +1,3 @@
-/**
- * Plans the changes to a mailbox's published calendars. They are one of its settings, so they move with the mailbox,
- * and neither a restore nor the recovery of a deleted calendar brings one back.
- */
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Publication } from '../../settings/mailbox-settings.ts';
 import type { FactOf } from '../facts.ts';
@@ -19,13 +14,10 @@ export interface PublicationChange extends Omit<Publication, 'createdMs'> {
   readonly renews: boolean;
 }
 
-/** Problem('FormatLevelTooLow' | 'AccountLocked' | 'TooManyPublications') */
+/** Problem('AccountLocked' | 'TooManyPublications') */
 export function planPublication(state: PlanContext, mailboxId: number, change: PublicationChange): Facts {
   const { calendar, detail, secret, renews } = change;
   const refusal = (code: string, reason: string) => new Problem(code, `Cannot publish the calendar: ${reason}.`);
-  const level = neededLevel.publishedCalendars;
-  if (state.formatLevel < level)
-    throw refusal('FormatLevelTooLow', `that needs format level ${level}. Run Set-ClusterVersion`);
   if (state.queries.accounts.of(mailboxId).lockedMs !== null)
     throw refusal('AccountLocked', 'the account is locked. Unlock it first');
   const all = state.queries.settings.of(mailboxId).publications ?? [];

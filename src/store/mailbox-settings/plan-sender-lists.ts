@@ -1,5 +1,3 @@
-/** Plans a change of a user's sender lists. They are one of the mailbox's settings, so they move with it. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { MAX_USER_LIST_ENTRIES } from '../../mail/limits.ts';
 import { editLists, kindOfEntry, type ListEdit, parseEntry, senderListsPart } from '../../mail/policy/sender-lists.ts';
@@ -9,11 +7,6 @@ import type { PlanContext } from '../plan-context.ts';
 import { planMailboxSettings } from './plan-settings.ts';
 
 export function planSenderLists(state: PlanContext, mailboxId: number, edits: readonly ListEdit[]): readonly Fact[] {
-  if (state.formatLevel < neededLevel.senderLists)
-    throw new Problem(
-      'FormatLevelTooLow',
-      'Cannot change the sender lists: the upgrade of the cluster is not complete. An administrator must run Set-ClusterVersion.',
-    );
   quotaOf(state, mailboxId); // Problem('MailboxNotFound')
   const settings = state.queries.settings.of(mailboxId);
   const lists = editLists(settings.senderLists ?? senderListsPart.empty, edits, MAX_USER_LIST_ENTRIES);

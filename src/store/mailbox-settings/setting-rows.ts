@@ -64,13 +64,11 @@ export class SettingRows {
 
   /** The id of the next mailbox that has one of these settings. */
   nextWithAny(names: readonly string[], afterId: number): number | undefined {
-    if (!this.#database.has('mailbox_setting')) return undefined;
     return (this.#next().get(afterId, JSON.stringify(names))?.[0] as number | null) ?? undefined;
   }
 
   /** The ids of the mailboxes that have `item` in the list of this name. It scans the table. */
   withItem(name: 'directoryAliases', item: string): number[] {
-    if (!this.#database.has('mailbox_setting')) return [];
     const ids = this.#withItem()
       .all(name, JSON.stringify(item))
       .map((row) => Number(row[0]));
@@ -79,7 +77,6 @@ export class SettingRows {
 
   /** The ids of the mailboxes on whose behalf one of these users or groups may send. It scans the table. */
   representedBy(guids: readonly string[]): number[] {
-    if (!this.#database.has('mailbox_setting')) return [];
     return this.#withAnyItem()
       .all('sendOnBehalf', JSON.stringify(guids))
       .map((row) => Number(row[0]));

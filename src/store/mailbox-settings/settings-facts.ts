@@ -1,6 +1,5 @@
 /** The records about the limits, rights, annotations and settings of a mailbox. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { guid, id, optionalNumber } from '../database/fact-fields.ts';
 
 const limits = b.struct({
@@ -19,7 +18,6 @@ export const settingsKinds = {
   /** Like RightsSet, for a user in any storage group. `address` is only shown, while that user is not here. */
   RightsGranted: {
     kind: 150,
-    level: neededLevel.grantedRights,
     fields: { folderId: id, guid, address: b.string, rights: b.string },
   },
   /** `folderId` 0: of the whole mailbox. `ownerId`: the mailbox whose private values they are, or 0 for shared ones. */
@@ -27,7 +25,6 @@ export const settingsKinds = {
   /** All settings of a mailbox from now on (setting-rows.ts). */
   SettingsSet: {
     kind: 93,
-    level: neededLevel.mailboxSettings,
     fields: { mailboxId: id, values: b.list(b.struct({ name: b.string, json: b.string })) },
   },
 };

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from '../../base/checksum.ts';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { SAMPLE_STEP } from '../../base/testing/sample.ts';
 import { MIB } from '../../base/units.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
@@ -11,9 +10,16 @@ import { Database } from '../database/database.ts';
 import { digestApplied, digestOf } from '../digest.ts';
 import { Replayer } from '../replay.ts';
 import { takeImage } from '../snapshot.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
 import type { MemoryPacks } from '../testing/memory-packs.ts';
-import { makeMailbox, makeWorld, newMessage, SIGNATURE, type World } from '../testing/store-world.ts';
+import { UNCOMPRESSED } from '../testing/mount-store.ts';
+import {
+  assertBodiesReadable,
+  makeMailbox,
+  makeWorld,
+  newMessage,
+  SIGNATURE,
+  type World,
+} from '../testing/store-world.ts';
 import { defragmentOnline, type OnlineCopy, type OnlineStore } from './defragment-online.ts';
 import { bodiesOfPack } from './describe-copy.ts';
 import { SPACE_CHECK_MS } from './limits.ts';
@@ -24,7 +30,7 @@ const MESSAGES_LEFT = 6;
 
 /** Four packs. Of every four messages one is left; one of those is longer than what moves in one piece. */
 async function fragmented(): Promise<World & { readonly inboxId: number }> {
-  const world = makeWorld({ packBytes: PACK_BYTES });
+  const world = makeWorld({ packBytes: PACK_BYTES, pieceSizes: UNCOMPRESSED });
   const { store } = world;
   const { mailbox, inbox } = await makeMailbox(store, 'ada@example.test');
   await store.settings.setLimits(mailbox.id, { retentionMs: 0 });
@@ -75,16 +81,6 @@ function everyLookTakes(ms: number): () => number {
   };
 }
 
-function assertReadable({ database, packs }: { database: Database; packs: Packs }): number {
-  const rows = database.connection.prepare('SELECT id, pack, position, size_bytes, crc32 FROM body').all();
-  for (const row of rows) {
-    const [bodyId, pack, position] = [Number(row['id']), Number(row['pack']), Number(row['position'])];
-    const place = { bodyId, pack, position, sizeBytes: Number(row['size_bytes']), crc32: Number(row['crc32']) };
-    assert.equal(packs.read(place).length, place.sizeBytes);
-  }
-  return rows.length;
-}
-
 const sizeOf = (device: MemoryPacks): number => device.list().reduce((sum, { length }) => sum + length, 0);
 
 test('online defragmentation: packs with little in them: are emptied and go; what the copy holds stays the same', async () => {
@@ -107,7 +103,7 @@ test('online defragmentation: packs with little in them: are emptied and go; wha
   assert.ok(sizeOf(device) > sizeBefore);
   await store.commitDatabase(async () => true);
   assert.ok(sizeOf(device) < sizeBefore * 0.75, `${sizeOf(device)} of ${sizeBefore}`);
-  assert.equal(assertReadable(world), MESSAGES_LEFT);
+  assert.equal(assertBodiesReadable(world), MESSAGES_LEFT);
   assert.deepEqual(readAll(), checksums);
   assert.equal(digestApplied(database).sha256, before);
   assert.match(
@@ -137,7 +133,7 @@ test('online defragmentation: mail that comes and goes meanwhile: goes where it 
   );
   await store.commitDatabase(async () => true);
   assert.ok(steps > 5);
-  assertReadable(world);
+  assertBodiesReadable(world);
 });
 
 test('online defragmentation: deleted items that are kept for a while: are moved as if they were not deleted', async () => {
@@ -152,7 +148,7 @@ test('online defragmentation: deleted items that are kept for a while: are moved
   await store.commitDatabase(async () => true);
   assert.equal(database.connection.prepare('SELECT count(*) AS kept FROM retained').get()?.['kept'], 2);
   assert.equal(movedBodies, MESSAGES_LEFT);
-  assert.equal(assertReadable(world), MESSAGES_LEFT);
+  assert.equal(assertBodiesReadable(world), MESSAGES_LEFT);
   assert.equal(digestApplied(database).sha256, before);
 });
 
@@ -174,7 +170,7 @@ const RESERVE_BYTES = MIB;
 
 /** Three packs of 0.4 MiB, in which 10, 2 and 6 of 20 messages are left, with `spareBytes` free above the reserve. */
 async function onSmallDisk(spareBytes: number, { checkpoints = true } = {}) {
-  const world = makeWorld({ packBytes: PACK_BYTES });
+  const world = makeWorld({ packBytes: PACK_BYTES, pieceSizes: UNCOMPRESSED });
   const { store, device } = world;
   const { mailbox, inbox } = await makeMailbox(store, 'ada@example.test');
   await store.settings.setLimits(mailbox.id, { retentionMs: 0 });
@@ -199,7 +195,7 @@ async function onSmallDisk(spareBytes: number, { checkpoints = true } = {}) {
 test('online defragmentation: space for the smallest pack only: that one frees the space for the others', async () => {
   const { world, copy } = await onSmallDisk(50_000);
   assert.equal((await defragmentOnline(copy)).emptiedPacks, 3);
-  assert.equal(assertReadable(world), 19);
+  assert.equal(assertBodiesReadable(world), 19);
 });
 
 test('online defragmentation: space for no pack: is refused before it writes', async () => {
@@ -217,7 +213,7 @@ test('online defragmentation: the space runs out: stops with the figures, and th
   });
   await world.store.commitDatabase(async () => true);
   assert.equal((await defragmentOnline(copy)).movedBodies, 16);
-  assert.equal(assertReadable(world), 19);
+  assert.equal(assertBodiesReadable(world), 19);
 });
 
 /** What a crash leaves of the database: the last commit or, after a loss of power, the last complete checkpoint. */
@@ -266,7 +262,7 @@ test('online defragmentation: killed, or without power, behind any step: everyth
       const database = new Database({ path: ':memory:', signature: SIGNATURE, image });
       const packs = new Packs(world.device, PACK_BYTES);
       const replayer = new Replayer({ database, packs });
-      assert.equal(assertReadable({ database, packs }), MESSAGES_LEFT, `step ${limit}`);
+      assert.equal(assertBodiesReadable({ database, packs }), MESSAGES_LEFT, `step ${limit}`);
       for (const record of world.journal.records) replayer.apply(record);
       const again: OnlineStore = { database, packs };
       const { damagedBodies } = await defragmentOnline(
@@ -274,7 +270,7 @@ test('online defragmentation: killed, or without power, behind any step: everyth
       );
       await replayer.commitDatabase(async () => true);
       assert.equal(damagedBodies, 0);
-      assert.equal(assertReadable(again), MESSAGES_LEFT);
+      assert.equal(assertBodiesReadable(again), MESSAGES_LEFT);
       assert.equal(digestOf(database.connection).sha256, digestApplied(world.database).sha256);
     }
   }
@@ -297,7 +293,7 @@ test('online defragmentation: the copy steps down, at any piece of a long body: 
     await defragmentOnline({ ...copy, monotonicMs: everyLookTakes(5) });
     isOver = turns < cutAt;
     await store.commitDatabase(async () => true);
-    assert.equal(assertReadable(world), MESSAGES_LEFT, `cut at turn ${cutAt}`);
+    assert.equal(assertBodiesReadable(world), MESSAGES_LEFT, `cut at turn ${cutAt}`);
   }
 });
 
@@ -332,7 +328,7 @@ test('online defragmentation: free pages: leave the database in small steps', as
 });
 
 test('pack wipe: after a full disk, with mail arriving: no erased byte is left, and the rest is readable', async () => {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: HIGHEST_LEVEL }) });
+  const world = makeWorld();
   const { store, database, device } = world;
   const [ada, bo] = [await makeMailbox(store, 'ada@example.test'), await makeMailbox(store, 'bo@example.test')];
   const receive = () => store.append(bo.inbox.id, [newMessage('kept '.repeat(60))]);
@@ -346,5 +342,5 @@ test('pack wipe: after a full disk, with mail arriving: no erased byte is left, 
   assert.deepEqual([hasSecret(), database.tally.wipedPacksLsn], [true, 0]);
   await wipe.run(copy);
   assert.deepEqual([hasSecret(), database.tally.wipedPacksLsn], [false, database.tally.erasedLsn]);
-  assert.equal(assertReadable(world), store.uids(bo.inbox.id).length);
+  assert.equal(assertBodiesReadable(world), store.uids(bo.inbox.id).length);
 });

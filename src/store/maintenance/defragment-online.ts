@@ -13,7 +13,6 @@
  */
 
 import { ByteProgress, mebibytes } from '../../base/byte-progress.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { MIB } from '../../base/units.ts';
 import { endPack, type Packs } from '../bodies/packs.ts';
@@ -258,7 +257,7 @@ function endPacks({ tally }: Database, packs: ReadonlySet<number>): number {
 }
 
 function schemaTooOld(): Problem {
-  const state = `it has not replayed the change to format level ${neededLevel.compression} yet`;
+  const state = `it has not replayed the migration to schema ${SCHEMA_VERSION_WITH_FRAMES} yet`;
   const next = 'Run the command again when it has caught up; a standby copy needs its replay lag for that.';
   return new Problem('FormatLevelTooLow', `Cannot compress the mail of this copy: ${state}. ${next}`);
 }

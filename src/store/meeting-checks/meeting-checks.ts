@@ -5,7 +5,6 @@
  */
 
 import { sha256 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { collectionOf, ENDED_MEETINGS, folderNameOf, isScheduled } from '../../mail/collection-names.ts';
 import { guidIn } from '../../mail/transit/recipient-reference.ts';
@@ -13,7 +12,6 @@ import type { ChangePort } from '../change-port.ts';
 import type { Fact } from '../facts.ts';
 import type { Folder } from '../mail-types.ts';
 import type { PlanContext } from '../plan-context.ts';
-import type { Queries } from '../queries.ts';
 import type { MeetingCheck } from './check-kinds.ts';
 import { checkLimits as limits } from './limits.ts';
 
@@ -36,11 +34,8 @@ function merged(earlier: MeetingCheck | undefined, later: MeetingCheck): Meeting
 }
 
 /** An unchanged check is recorded again, because a worker may be about to finish it with what it has read before. */
-export function planChecks(
-  { queries, formatLevel }: { readonly queries: Queries; readonly formatLevel: number },
-  checks: readonly MeetingCheck[],
-): Fact[] {
-  if (checks.length === 0 || formatLevel < neededLevel.meetingChecks || !queries.sending.exists) return [];
+export function planChecks({ queries }: Pick<PlanContext, 'queries'>, checks: readonly MeetingCheck[]): Fact[] {
+  if (checks.length === 0) return [];
   const byId = new Map<string, MeetingCheck>();
   for (const check of checks) {
     const id = checkId(check);

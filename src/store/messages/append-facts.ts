@@ -7,7 +7,6 @@
  */
 import * as b from '../../base/binary.ts';
 import { sha256 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { appendedFields, id } from '../database/fact-fields.ts';
 import { COMMAND_ID_BYTES } from '../idempotency/command-facts.ts';
@@ -22,7 +21,7 @@ const fields = { folderId: id, messages: b.list(b.struct(appendedFields)) };
 export type AppendCommand = b.ValueOf<typeof command>;
 
 export const appendedWithoutCommand = { kind: 9, fields };
-export const appendedByCommand = { kind: 81, level: neededLevel.commandIds, fields: { command, ...fields } };
+export const appendedByCommand = { kind: 81, fields: { command, ...fields } };
 
 /**
  * The delivery id of a message that was appended, not delivered. `origin` names its command or its record, `index`

@@ -1,10 +1,4 @@
-/**
- * Appends a session's messages to a folder, once for each command (append-facts.ts). A replaced message is removed by
- * the last record. A log that ends within the change has both messages, and the replayed command does the rest.
- */
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
-import { buffered } from '../../mail/transit/large-delivery.ts';
 import type { ChangePort, Plan } from '../change-port.ts';
 import type { Fact } from '../facts.ts';
 import { folderOrProblem } from '../folders/plan-folders.ts';
@@ -26,7 +20,7 @@ interface AppendRequest {
   readonly replaced: MessagePlace | undefined;
 }
 
-type Port = Pick<ChangePort, 'bringIn' | 'committed' | 'state' | 'yieldTurn'>;
+type Port = Pick<ChangePort, 'bringIn' | 'committed' | 'state'>;
 
 export async function appendMessages(port: Port, request: AppendRequest): Promise<AppendResult> {
   try {
@@ -38,12 +32,10 @@ export async function appendMessages(port: Port, request: AppendRequest): Promis
   }
 }
 
-async function append(port: Port, given: AppendRequest): Promise<AppendResult> {
+async function append(port: Port, request: AppendRequest): Promise<AppendResult> {
   // A later epoch may have received the command first, and keeps no id for it. So the lease is checked beforehand too:
   // what a superseded copy logs is returned from its quarantine.
-  if (given.once?.saidSinceLsn !== undefined) await port.committed(port.state().queries.tally.appliedLsn);
-  const mustBuffer = given.messages.some(({ remote }) => remote) && port.state().formatLevel < neededLevel.pieces;
-  const request = mustBuffer ? { ...given, messages: await allMadeWhole(port, given.messages) } : given;
+  if (request.once?.saidSinceLsn !== undefined) await port.committed(port.state().queries.tally.appliedLsn);
   const { uidValidity, pairs } = await port.bringIn(request.messages, (state) => {
     const { once } = request;
     const known = knownResponse(state, once);
@@ -53,12 +45,6 @@ async function append(port: Port, given: AppendRequest): Promise<AppendResult> {
       : plan(state, request, 0);
   });
   return { uidValidity, uids: uidsOf(pairs, 'target') };
-}
-
-async function allMadeWhole(port: Port, messages: readonly NewMessage[]): Promise<NewMessage[]> {
-  const whole: NewMessage[] = [];
-  for (const message of messages) whole.push(await buffered(message, () => port.yieldTurn()));
-  return whole;
 }
 
 /** Plans a replayed command. The previous copy may have logged it, and will then return the messages later. */
@@ -78,9 +64,8 @@ function plan(state: PlanContext, request: AppendRequest, repeatedMs: number): P
   const { uidValidity } = folder;
   if (first === undefined) return { facts: [], result: { uidValidity, pairs: [] } };
   const result = { uidValidity, pairs: [{ source: 1, target: first.uid, count: messages.length }] };
-  const namesCommand =
-    once !== undefined && fact.type === 'MessagesAppended' && state.formatLevel >= neededLevel.commandIds;
-  const named = namesCommand ? { ...fact, command: { id: once.id, repeatedMs } } : fact;
+  const named =
+    once !== undefined && fact.type === 'MessagesAppended' ? { ...fact, command: { id: once.id, repeatedMs } } : fact;
   const saved = planSaved(
     state,
     folder,

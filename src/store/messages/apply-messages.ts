@@ -333,7 +333,7 @@ export class MessageWriter {
       this.#sql.rememberDelivery.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served.union(before)));
     }
     const { tally } = this.#database;
-    // The format level at which deliveries have heads is that at which time is counted.
+    // A log whose deliveries have heads also counts time.
     const canCount = targets.some(({ head }) => head !== undefined);
     const distant = [
       ...this.#sql.oldestDeliveries.all(acceptedMs - DELIVERY_MEMORY_MS, DELIVERIES_PURGED_AT_ONCE),

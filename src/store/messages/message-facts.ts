@@ -1,6 +1,5 @@
 /** The records about folders and their messages. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { IDENTITY_BYTES } from '../../mail/message/identity.ts';
 import {
   appendedFields,
@@ -31,8 +30,8 @@ export const messageKinds = {
   FoldersRenamed: { kind: 5, fields: { mailboxId: id, folders: b.list(b.struct({ id, name: b.string })) } },
   FoldersDeleted: { kind: 6, fields: { folderIds: b.list(id) } },
   /** After a fork: another history has used the folder's UIDs or MODSEQs. */
-  UidValidityRenewed: { kind: 131, level: neededLevel.rollbacks, fields: { folderId: id, uidValidity: b.u32 } },
-  SpecialUseSet: { kind: 234, level: neededLevel.jmap, fields: { mailboxId: id, folderId: id, specialUse } },
+  UidValidityRenewed: { kind: 131, fields: { folderId: id, uidValidity: b.u32 } },
+  SpecialUseSet: { kind: 234, fields: { mailboxId: id, folderId: id, specialUse } },
   SubscriptionSet: { kind: 7, fields: { mailboxId: id, name: b.string, subscribed: b.boolean } },
   /** The flags that the messages now have, not what was added or removed. */
   FlagsChanged: { kind: 10, fields: { folderId: id, groups: b.list(flagsGroup) } },
@@ -43,11 +42,10 @@ export const messageKinds = {
   /** Like MessagesAppended, with the envelope of each message that was originally delivered. */
   MessagesMerged: { kind: 20, fields: { folderId: id, messages: b.list(mergedMessage) } },
   /** When the messages with these UIDs came into the folder (save-dates.ts). */
-  MessagesSaved: { kind: 105, level: neededLevel.saveDates, fields: { folderId: id, runs: b.list(savedRun) } },
+  MessagesSaved: { kind: 105, fields: { folderId: id, runs: b.list(savedRun) } },
   /** One batch of message-identities.ts. All bodies up to `throughBodyId` have been processed. */
   MessagesIdentified: {
     kind: 94,
-    level: neededLevel.messageIdentities,
     fields: { throughBodyId: id, bodies: b.list(identifiedBody) },
   },
 };

@@ -1,22 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { digestApplied } from '../digest.ts';
 import { IDENTITY_TURN } from '../limits.ts';
 import { checkRows } from '../maintenance/check-database.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
 
 const ANNA = 'anna@example.test';
 /** Each has a head, which is a body too. */
 const DELIVERIES = IDENTITY_TURN.bodies + 10;
 
-async function filled(formatLevel = neededLevel.messageIdentities) {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel }), packBytes: 1 << 20 });
-  await world.store.migrate();
+async function filled() {
+  const world = makeWorld({ packBytes: 1 << 20 });
   const { inbox } = await makeMailbox(world.store, ANNA);
   for (let id = 1; id <= DELIVERIES; id++) await world.store.deliver(newDelivery(id, [ANNA]));
   return { ...world, inbox: inbox.id };
@@ -66,9 +63,8 @@ test('message identities: a burst begins while older mail is processed: the batc
 });
 
 test('message identities: few messages of many bytes pour in: their turn waits too', async () => {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: neededLevel.messageIdentities }) });
+  const world = makeWorld();
   const { store } = world;
-  await store.migrate();
   const { inbox } = await makeMailbox(store, ANNA);
   const append = (count: number, text: string) =>
     store.append(
@@ -82,14 +78,6 @@ test('message identities: few messages of many bytes pour in: their turn waits t
   assert.equal(noted(world), 0);
   await store.messageIdentities.catchUp();
   assert.equal(noted(world), IDENTITY_TURN.bodies);
-});
-
-test('message identities: below their format level: nothing is logged, and they are the same', async () => {
-  const [earlier, later] = [await filled(neededLevel.messageIdentities - 1), await filled()];
-  const records = earlier.journal.records.length;
-  await earlier.store.messageIdentities.catchUp();
-  assert.equal(earlier.journal.records.length, records);
-  assert.deepEqual(idsIn(earlier, earlier.inbox), idsIn(later, later.inbox));
 });
 
 test('message identities: messages go during a turn and after it: no row is left of them', async () => {

@@ -1,11 +1,3 @@
-/**
- * The id and the thread of each message (mail/message/identity.ts), stored in a table so that listing them reads no
- * mail. A background task fills the table in batches, for old and new mail alike, so no delivery waits for it. Each
- * batch is one record, so copies stay equal and an interrupted batch does no harm.
- *
- * Readers do not wait either: an identity that is not stored yet is computed on request, with the same result.
- */
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { identityOf, type MessageIdentity } from '../../mail/message/identity.ts';
 import { bodyNotFound } from '../bodies/contents.ts';
@@ -29,11 +21,6 @@ export class MessageIdentities {
     this.#packs = packs;
   }
 
-  /** False below the format level of identities, where a copy of an earlier version may become active. */
-  get isOffered(): boolean {
-    return this.#port.state().formatLevel >= neededLevel.messageIdentities;
-  }
-
   /** Problem('BodyNotFound' | 'BodyDamaged') */
   of(bodyId: number): MessageIdentity {
     return this.#port.state().queries.messageIdentities.of(bodyId) ?? this.#workOut(bodyId);
@@ -50,7 +37,7 @@ export class MessageIdentities {
     const isCalm = nextBodyId - seen.nextBodyId <= IDENTITY_TURN.calmBodies && newBytes <= IDENTITY_TURN.calmBytes;
     this.#dueBodyId = isCalm ? nextBodyId : 0;
     this.#seen = { nextBodyId, pack, packEnd };
-    if (this.#isCatchingUp || !this.isOffered) return;
+    if (this.#isCatchingUp) return;
     this.#isCatchingUp = true;
     try {
       while (this.#isTurnDue()) await this.#takeTurn();

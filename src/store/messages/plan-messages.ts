@@ -1,5 +1,3 @@
-/** Plans appends, removals and copies as facts. It runs on the active copy, in the same step that applies them. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { ALL_FLAGS } from '../../mail/flags.ts';
 import { encodeStructure } from '../../mail/message/structure/structure-codec.ts';
@@ -71,14 +69,13 @@ export function planRemoval(
   return { type: 'MessagesRetained', folderId, ranges, removedMs: state.wallMs };
 }
 
-/** For a purge, and for messages that only a hold keeps. From format level 9 on, the user does not see these items. */
+/** For a purge, and for messages that only a hold keeps. The user does not see these items. */
 export function planHiddenRemoval(
-  { wallMs, formatLevel }: PlanContext,
+  { wallMs }: PlanContext,
   { id: folderId }: Folder,
   ranges: readonly UidRange[],
 ): FactOf<'MessagesRetained'> {
-  const tier = formatLevel >= neededLevel.hiddenItems && { isHidden: true };
-  return { type: 'MessagesRetained', folderId, ranges, removedMs: wallMs, ...tier };
+  return { type: 'MessagesRetained', folderId, ranges, removedMs: wallMs, isHidden: true };
 }
 
 interface CopyPlan {

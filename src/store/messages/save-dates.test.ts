@@ -1,20 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../base/format-levels.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { digestApplied } from '../digest.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
+import { activated, asOldData, without } from '../testing/old-data.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
 
 const ANNA = 'anna@example.test';
-const worldAt = (formatLevel: number): World => makeWorld({ journal: new MemoryJournal({ formatLevel }) });
 const rowsIn = ({ database }: World): unknown => database.prepare('SELECT count(*) FROM save_date').get()?.[0];
 
 test('save dates: whatever comes and goes: each message keeps the time at which it came, on every copy, and no row is left over', async () => {
-  const world = worldAt(neededLevel.saveDates);
+  const world = makeWorld();
   const { store, clock } = world;
   const { mailbox, inbox } = await makeMailbox(store, ANNA);
   const folderIds = [inbox.id, (await store.createFolder(mailbox.id, 'Other')).id];
@@ -51,20 +49,20 @@ test('save dates: whatever comes and goes: each message keeps the time at which 
 });
 
 test('save dates: deliveries, and an import within a second: no row, and one', async () => {
-  const world = worldAt(neededLevel.saveDates);
+  const world = makeWorld();
   const { inbox } = await makeMailbox(world.store, ANNA);
   await world.store.deliver(newDelivery(1, [ANNA]));
   for (const text of ['a', 'b', 'c']) await world.store.append(inbox.id, [newMessage(text)]);
   assert.equal(rowsIn(world), 1);
 });
 
-test('save dates: below their level: nothing is recorded, and a message goes by its internal date', async () => {
-  const { store, journal } = worldAt(neededLevel.saveDates - 1);
-  const { inbox } = await makeMailbox(store, ANNA);
-  await store.append(inbox.id, [newMessage('a', { internalDateMs: 5 })]);
+test('save dates: mail from before their table: a message goes by its internal date', async () => {
+  const today = makeWorld();
+  const { inbox } = await makeMailbox(today.store, ANNA);
+  await today.store.append(inbox.id, [newMessage('a', { internalDateMs: 5 })]);
+  const { store } = activated(asOldData(today, { schemaVersion: 13, rewrite: without('MessagesSaved') }));
   assert.deepEqual(
     store.messages(inbox.id, 1, 1, 1).map((row) => store.stored.savedMs(inbox.id, row)),
     [5],
   );
-  assert.equal(journal.records.length, 2);
 });

@@ -7,7 +7,6 @@
  * acknowledged, and use their internal dates too. In the other order it could name UIDs that other messages get.
  */
 import type { StatementSync } from 'node:sqlite';
-import { neededLevel } from '../../base/format-levels.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import type { Database } from '../database/database.ts';
@@ -20,14 +19,14 @@ import type { Folder } from '../mail-types.ts';
  * within the current second.
  */
 export function planSaved(
-  { formatLevel, wallMs }: { readonly formatLevel: number; readonly wallMs: number },
+  { wallMs }: { readonly wallMs: number },
   folder: Folder,
   count: number,
   internalDatesMs?: readonly number[],
 ): FactOf<'MessagesSaved'>[] {
   const savedSeconds = Math.floor(wallMs / 1_000);
   const isKnown = internalDatesMs?.every((dateMs) => Math.floor(dateMs / 1_000) === savedSeconds);
-  if (formatLevel < neededLevel.saveDates || isKnown === true) return [];
+  if (isKnown === true) return [];
   const runs = [{ first: folder.uidNext, last: folder.uidNext + count - 1, savedSeconds }];
   return [{ type: 'MessagesSaved', folderId: folder.id, runs }];
 }

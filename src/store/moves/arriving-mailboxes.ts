@@ -58,7 +58,7 @@ export class ArrivingMailboxes {
   /**
    * Creates or updates the mailbox's folders, and removes those that the source has deleted. Returns the first missing
    * UID of each folder, by the source's folder id.
-   * Problem('AddressTaken' | 'MailboxExists' | 'FormatLevelTooLow' | 'EpochTooLow')
+   * Problem('AddressTaken' | 'MailboxExists' | 'EpochTooLow')
    */
   async prepare(
     mailbox: MovedMailbox,

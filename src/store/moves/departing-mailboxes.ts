@@ -233,9 +233,7 @@ function deletedFolder(id: number, items: ItemCounts): MovedFolder {
   return { id, name: items.folderName, uidValidity: null, version, modseq: 0, specialUse: null, untoldFrom: 1 };
 }
 
-/**
- * Without hidden items, the result equals that of a copy of format level 8, which may become active during the move.
- */
+/** A copy of the last release may become active during the move, so the form of the result must not change. */
 function versionOf(items: ItemCounts | undefined): string {
   return items?.hidden ? `${items.count}-${items.hidden}` : `${items?.count ?? 0}`;
 }

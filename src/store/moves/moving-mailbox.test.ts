@@ -16,7 +16,7 @@ import { findMoveRepairs, mailboxStates } from './interrupted-moves.ts';
 const ANNA = 'anna@example.test';
 
 function worldOf(seed: number): World {
-  return makeWorld({ seed, packBytes: 1_000_000, journal: new MemoryJournal({ epoch: seed, formatLevel: 3 }) });
+  return makeWorld({ seed, packBytes: 1_000_000, journal: new MemoryJournal({ epoch: seed }) });
 }
 
 /** Everything that a mail program can see, and what can be got back. */

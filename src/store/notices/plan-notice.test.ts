@@ -4,9 +4,8 @@ import { sieveLimits } from '../../mail/sieve/limits.ts';
 import { withActive, withRenamed, withScript } from '../../mail/sieve/script-set.ts';
 import { MAX_NOTICES_PER_DAY } from '../limits.ts';
 import { ALL_MAILBOXES } from '../mailbox-state.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
 import { ANNA, BO, idOf, mailOf, outboxOf, rulesWorld, takenOver } from '../testing/rules-world.ts';
-import { makeMailbox, makeWorld, type World } from '../testing/store-world.ts';
+import type { World } from '../testing/store-world.ts';
 
 const FORWARDED = 'INBOX: Your mail is forwarded to a new address';
 
@@ -129,11 +128,4 @@ test('owner notices: a flood: ends with a notice that says so, hides no other ki
   world.clock.nowMs += 86_400_000;
   await replace();
   assert.equal(notices(world).length, MAX_NOTICES_PER_DAY + 2);
-});
-
-test('owner notices: below format level 8: none', async () => {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 7 }) });
-  const { mailbox } = await makeMailbox(world.store, ANNA);
-  await world.store.recipients.access.addAppPassword(mailbox.id, 'Phone', 'administrator');
-  assert.deepEqual(notices(world), []);
 });

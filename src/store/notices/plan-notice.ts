@@ -8,7 +8,6 @@
  */
 
 import { sha256 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
@@ -34,11 +33,11 @@ export function withNotice(
   source: ChangeSource,
   scripts: Pick<Scripts, 'of'>,
 ): readonly Fact[] {
-  const { queries, formatLevel } = state;
+  const { queries } = state;
   const [mailbox] = facts.flatMap((fact) => ('mailboxId' in fact && queries.mailboxById(fact.mailboxId)) || []);
   const inbox = mailbox && queries.folderByName(mailbox.id, INBOX);
   // An inbox without UIDs left must not prevent a password reset.
-  if (formatLevel < neededLevel.ownerNotices || !mailbox || !inbox || inbox.uidNext >= MAX_UID) return facts;
+  if (!mailbox || !inbox || inbox.uidNext >= MAX_UID) return facts;
   const [first, ...others] = facts.flatMap((fact) => accessChangesOf(queries, fact, scripts.of(ALL_MAILBOXES)));
   if (first === undefined) return facts;
 

@@ -1,9 +1,3 @@
-/**
- * One storage group's copy of the organisation's settings: connectors, keys, the directory and held queues. Passwords
- * in it have the same protection as the mail. From format level 7 it has a version, by which all storage groups are
- * synchronised (service/organisation/organisation-sync.ts).
- */
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { KIB } from '../../base/units.ts';
 import {
@@ -31,7 +25,7 @@ export interface OrganisationSettings {
   /** `over`: the digest of the part as it was read. Problem('SettingsChanged' | 'PolicyTooLarge') */
   setPolicy(name: string, value: string | null, over: string): Promise<void>;
   version(): SettingsVersion;
-  /** Null removes the setting. Problem('FormatLevelTooLow' | 'TooManySettings') */
+  /** Null removes the setting. Problem('TooManySettings') */
   set(name: string, value: Buffer | null): Promise<void>;
   /** Replaces all settings, if their stamp is still `over`. Problem('SettingsChanged') */
   replace(settings: readonly Annotation[], version: SettingsVersion, over: string): Promise<void>;
@@ -61,11 +55,6 @@ export class StoredOrganisationSettings implements OrganisationSettings {
 
   setPolicy(name: string, json: string | null, over: string): Promise<void> {
     return this.#port.change((state) => {
-      if (state.formatLevel < neededLevel.mailPolicy)
-        throw temporaryProblem(
-          'FormatLevelTooLow',
-          'Cannot change the mail policy: the storage group does not write the new format level yet. Try again.',
-        );
       const stored = this.policy(name);
       if ((stored[0]?.value ?? null) === json) return;
       if ((policyDigest(stored) ?? '') !== over) throw changedMeanwhile();
@@ -121,8 +110,7 @@ export function planSetting(state: PlanContext, name: string, value: Buffer | nu
   const before = known.find((each) => each.name === name);
   if (value === null ? before === undefined : before?.value.equals(value)) return [];
   if (before === undefined && known.length >= MAX_SENDING_SETTINGS) throw tooManySettings();
-  const versions = state.formatLevel < neededLevel.organisation ? [] : [nextVersion(state, versionAmong(all))];
-  return [...versions, { type: 'SendingSet', name, value }];
+  return [nextVersion(state, versionAmong(all)), { type: 'SendingSet', name, value }];
 }
 
 function nextVersion({ wallMs, tally }: PlanContext, { version }: SettingsVersion): FactOf<'SendingSet'> {

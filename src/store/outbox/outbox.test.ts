@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Database } from '../database/database.ts';
+import { MIGRATIONS } from '../database/migrations.ts';
 import { digestApplied } from '../digest.ts';
 import { checkRows } from '../maintenance/check-database.ts';
 import { recount } from '../maintenance/repair-rows.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
+import { asOldData } from '../testing/old-data.ts';
 import {
   makeMailbox,
   makeWorld,
@@ -18,17 +19,13 @@ import { TIMES_SETTING } from './plan-outgoing.ts';
 
 const OUTSIDE = ['bo@outside.test', 'cy@elsewhere.test'];
 
-function worldAtLevel(formatLevel = 3): World {
-  return makeWorld({ journal: new MemoryJournal({ formatLevel }) });
-}
-
 function findings({ database }: World): readonly string[] {
   database.writeTally();
   return checkRows({ connection: database.connection, name: 'db', sizeBytes: 0 }).map(({ what }) => what);
 }
 
 test('outbox: taken, tried, done with: a fact at every step, the same on every copy, and nothing is left', async () => {
-  const world = worldAtLevel();
+  const world = makeWorld();
   const { outbox } = world.store;
   await makeMailbox(world.store, 'sender@example.test');
   assert.deepEqual(outbox.idsBehind(0, 10), []);
@@ -60,7 +57,7 @@ test('outbox: taken, tried, done with: a fact at every step, the same on every c
 });
 
 test('outbox: the hub did not hear the answer and asks again: the message is there once, also when it has left', async () => {
-  const { outbox } = worldAtLevel().store;
+  const { outbox } = makeWorld().store;
   for (const expected of ['delivered', 'duplicate']) {
     const [result] = await outbox.accept(newDelivery(1, OUTSIDE));
     assert.equal(result?.outcome, expected);
@@ -72,7 +69,7 @@ test('outbox: the hub did not hear the answer and asks again: the message is the
 });
 
 test('outbox: when senders get reports: as it was set when the message came', async () => {
-  const { outbox } = worldAtLevel().store;
+  const { outbox } = makeWorld().store;
   const times = { delayedAfterMs: 1_000, expiresAfterMs: 2_000 };
   for (const [id, set] of [undefined, times, undefined].entries()) {
     if (set !== undefined) await outbox.settings.set(TIMES_SETTING, Buffer.from(JSON.stringify(set)));
@@ -84,23 +81,25 @@ test('outbox: when senders get reports: as it was set when the message came', as
   );
 });
 
-test('outbox: an earlier program opens a database: as before the first message, and no longer after it', async () => {
-  const version = ({ database }: World) =>
-    database.connection.prepare("SELECT value FROM meta WHERE name = 'schema_version'").get()?.['value'];
-  const world = worldAtLevel();
+test('outbox: a log from before the migrations: its first message raises the schema version', async () => {
+  const old = () => asOldData(world, { schemaVersion: 3 }).database;
+  const version = () =>
+    old().connection.prepare("SELECT value FROM meta WHERE name = 'schema_version'").get()?.['value'];
+  const world = makeWorld();
   await makeMailbox(world.store, 'sender@example.test');
   await world.store.outbox.settings.set('connector/out', Buffer.from('{}'));
-  assert.equal(version(world), 3);
+  assert.equal(version(), 3);
   await world.store.outbox.accept(newDelivery(1, OUTSIDE));
-  assert.equal(version(world), 5);
-  world.database.commit();
-  const image = world.database.connection.serialize();
+  assert.equal(version(), 5);
+  const database = old();
+  database.commit();
+  const image = database.connection.serialize();
   const again = new Database({ path: ':memory:', signature: SIGNATURE, image });
-  assert.equal(again.appliedLsn, world.database.appliedLsn);
+  assert.equal(again.appliedLsn, database.appliedLsn);
 });
 
 test('outbox: repair counts its rows again: it stays where it is', async () => {
-  const world = worldAtLevel();
+  const world = makeWorld();
   await makeMailbox(world.store, 'sender@example.test');
   await world.store.outbox.accept(newDelivery(1, OUTSIDE));
   world.database.writeTally();
@@ -110,7 +109,7 @@ test('outbox: repair counts its rows again: it stays where it is', async () => {
 });
 
 test('outbox: settings: set, replaced, taken away', async () => {
-  const world = worldAtLevel();
+  const world = makeWorld();
   const { outbox } = world.store;
   await outbox.settings.set('a', Buffer.from('1'));
   await outbox.settings.set('a', Buffer.from('2'));
@@ -121,6 +120,6 @@ test('outbox: settings: set, replaced, taken away', async () => {
     outbox.settings.all().map(({ name, value }) => `${name}=${value.toString()}`),
     ['a=2'],
   );
-  assert.equal(world.journal.records.length, 4);
+  assert.equal(world.journal.records.length, MIGRATIONS.length + 2 * 4, 'four changes, each with its version');
   assert.equal(rebuild(world).digest, digestApplied(world.database).sha256);
 });

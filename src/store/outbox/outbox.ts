@@ -1,9 +1,3 @@
-/**
- * Holds outgoing mail until every recipient has it or the sender has been notified. Like all mail it is replicated
- * before it is acknowledged, and survives failovers. The outbox is a folder without a mailbox, so packs, checks,
- * repair, seeding and backups cover it too. Each message's state is a separate row (outgoing-rows.ts).
- */
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
 import { decodeOutgoing, encodeOutgoing } from '../../mail/transit/outgoing/outgoing.ts';
 import type { OutgoingMessage } from '../../mail/transit/outgoing/outgoing-message.ts';
@@ -20,10 +14,7 @@ export interface OutgoingContents extends MessageSource {
 }
 
 export interface Outbox {
-  /** False while a copy of an earlier version may become active. */
-  readonly isOpen: boolean;
-  readonly formatLevel: number;
-  /** Accepts all recipients or none. For `originalId`, see plan-outgoing.ts. Problem('FormatLevelTooLow') */
+  /** Accepts all recipients or none. For `originalId`, see plan-outgoing.ts. */
   accept(delivery: Delivery, originalId?: Buffer): Promise<readonly DeliveryResult[]>;
   /** The ids after `id`, in order of arrival. An id is never reused. */
   idsBehind(id: number, limit: number): readonly number[];
@@ -51,14 +42,6 @@ export class StoredOutbox implements Outbox {
     this.settings = new StoredOrganisationSettings(port);
     this.#port = port;
     this.#readBody = readBody;
-  }
-
-  get formatLevel(): number {
-    return this.#port.state().formatLevel;
-  }
-
-  get isOpen(): boolean {
-    return this.formatLevel >= neededLevel.outgoingMail;
   }
 
   accept(delivery: Delivery, originalId?: Buffer): Promise<readonly DeliveryResult[]> {

@@ -1,7 +1,6 @@
 /** Decides what is recorded of a message that goes into the outbox (outbox.ts). */
 
 import { assert } from '../../base/assert.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
 import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { encodeOutgoing, newOutgoing } from '../../mail/transit/outgoing/outgoing.ts';
@@ -113,9 +112,9 @@ function acceptance(
     fallbacks,
   );
   const recipients = state.recipients.map((recipient) => {
-    const passedBy = present.formatLevel < neededLevel.onwardPolicy ? undefined : passers?.get(recipient.address);
+    const passedBy = passers?.get(recipient.address);
     const each = passedBy === undefined ? recipient : { ...recipient, passedBy };
-    if (ruleOwners === undefined || present.formatLevel < neededLevel.senderAccounts) return each;
+    if (ruleOwners === undefined) return each;
     const ruleOwner = ruleOwners.get(each.address);
     return ruleOwner === undefined ? { ...each, isUncounted: true as const } : { ...each, ruleOwner };
   });

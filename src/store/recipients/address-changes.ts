@@ -1,5 +1,5 @@
 /** Which addresses a change has added to a storage group and taken from it: for the front ends' lists. */
-import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
+import { referenceTo } from '../../mail/transit/recipient-reference.ts';
 import type { Fact } from '../facts.ts';
 import type { Mailbox } from '../mail-types.ts';
 import type { RecipientQueries } from './recipient-queries.ts';
@@ -42,10 +42,10 @@ export class AddressChanges {
   }
 }
 
-/** The addresses of a mailbox or group as the front ends' lists hold them: with its GUID from format level 8 on. */
+/** The addresses of a mailbox or group as the front ends' lists hold them: with its GUID. */
 export function listEntriesOf(queries: RecipientQueries, { id, guid, address }: Mailbox): readonly string[] {
   const addresses = [address, ...queries.recipients.addressesOf(id)];
-  return addresses.map((each) => referenceOrAddress(each, queries.hasRecipientGuids ? guid : undefined));
+  return addresses.map((each) => referenceTo({ guid, address: each }));
 }
 
 function whoIsNamedBy(fact: Fact): number | readonly never[] {

@@ -74,7 +74,7 @@ export class MailboxRows {
   }
 
   hasPasswordWithout(part: string): boolean {
-    if (this.#database.has('app_password') && this.#appPassword().get() !== undefined) return true;
+    if (this.#appPassword().get() !== undefined) return true;
     return this.#sql.credentialWithout.get(part) !== undefined;
   }
 }

@@ -27,8 +27,6 @@ export class MembershipRows {
   /** Direct memberships only. */
   direct(members: readonly string[]): readonly { readonly member: string; readonly group: Mailbox }[] {
     const queries = this.#queries;
-    // Below format level 8 no group has a right, and the references have no index.
-    if (!queries.hasRecipientGuids) return [];
     return members.flatMap((member) => {
       const id = queries.mailboxByGuid(member)?.mailbox.id;
       const here = id === undefined ? [] : queries.recipients.whoSendOnTo(id);
@@ -54,7 +52,7 @@ export class MembershipRows {
   granteesOf(userGuid: string): readonly string[] {
     const lsn = this.#queries.accounts.changedLsn;
     if (this.#cache?.lsn !== lsn) {
-      const isUsed = this.#queries.hasRecipientGuids && this.#groups.where(HAS_FULL_ACCESS).length > 0;
+      const isUsed = this.#groups.where(HAS_FULL_ACCESS).length > 0;
       this.#cache = { lsn, grantees: isUsed ? new BoundedMap(CACHED_GRANTEES) : undefined };
     }
     const { grantees } = this.#cache;

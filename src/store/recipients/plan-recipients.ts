@@ -1,6 +1,5 @@
 /** Plans forwardings and group members (further-recipients.ts). A change that would close a loop is refused. */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { canonicalAddress, parseAddress } from '../../mail/address.ts';
@@ -8,7 +7,7 @@ import { isInDomains } from '../../mail/domains.ts';
 import { addressIn, guidIn, referenceTo, UNRESOLVED_GUID } from '../../mail/transit/recipient-reference.ts';
 import { idFor, leadsTo, NO_RECIPIENTS, recipientsOf } from '../delivery/further-recipients.ts';
 import type { Fact, FactOf } from '../facts.ts';
-import { EARLIER_GROUP_RECIPIENTS, MAX_GROUP_RECIPIENTS } from '../limits.ts';
+import { MAX_GROUP_RECIPIENTS } from '../limits.ts';
 import type { FurtherRecipients, Mailbox } from '../mail-types.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { refuseExpected } from './address-claims.ts';
@@ -74,18 +73,15 @@ export function planMembers(
   if (twice >= 0) throw new Problem('MemberExists', `Cannot add ${added[twice]}: it is a member of ${group.address}.`);
   refuseLoop(state, group.id, came.filter(isHere));
   const after = sorted([...left, ...came]);
-  if (came.length > 0) refuseTooMany(state, group.address, countOf(state, after));
+  if (came.length > 0) refuseTooMany(group.address, countOf(state, after));
   return recipientsSet(group.id, { keepsCopy: false, ...after }, before);
 }
 
-function refuseTooMany({ formatLevel }: PlanContext, address: string, count: number): void {
-  const isEarlier = formatLevel < neededLevel.largeGroups;
-  const most = isEarlier ? EARLIER_GROUP_RECIPIENTS : MAX_GROUP_RECIPIENTS;
-  if (count <= most) return;
-  const next = isEarlier ? `After Set-ClusterVersion it may have ${MAX_GROUP_RECIPIENTS}.` : 'Divide it.';
+function refuseTooMany(address: string, count: number): void {
+  if (count <= MAX_GROUP_RECIPIENTS) return;
   throw new Problem(
     'GroupTooLarge',
-    `Cannot add to ${address}: a group may have ${most} members, including those of nested groups. ${next}`,
+    `Cannot add to ${address}: a group may have ${MAX_GROUP_RECIPIENTS} members, including those of nested groups. Divide it.`,
   );
 }
 
@@ -170,8 +166,7 @@ function placesOf(state: PlanContext, addresses: readonly string[], { elsewhere 
   const references = new Map(elsewhere.map((reference) => [addressIn(reference), reference]));
   return addresses.map((address) => {
     const reference = references.get(address);
-    if (reference !== undefined && guidIn(reference) !== undefined && state.queries.hasRecipientGuids)
-      return settled(state, reference);
+    if (reference !== undefined && guidIn(reference) !== undefined) return settled(state, reference);
     const here = state.queries.mailboxByAddress(address);
     if (here !== undefined && isInDomains(domains, address) && isInDomains(domains, here.address)) return here.id;
     if (reference !== undefined) return address;
@@ -198,7 +193,6 @@ function identityOf(place: Place): Place {
 
 /** How another storage group names these mailboxes and groups. By GUID, a removed mailbox can be named too. */
 export function referencesTo(queries: PlanContext['queries'], ids: readonly number[]): readonly string[] {
-  if (!queries.hasRecipientGuids) return ids.flatMap((id) => queries.mailboxById(id)?.address ?? []);
   return ids.flatMap((id) => queries.mailboxEvenIfRemoved(id) ?? []).map(referenceTo);
 }
 

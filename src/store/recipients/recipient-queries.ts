@@ -5,7 +5,6 @@ import type { AccountRows } from './accounts/account-rows.ts';
 import type { RecipientRows } from './recipient-rows.ts';
 
 export interface RecipientQueries {
-  readonly hasRecipientGuids: boolean;
   readonly recipients: RecipientRows;
   readonly accounts: AccountRows;
   readonly access: AccessRows;

@@ -6,6 +6,7 @@ import { FLAG_DELETED } from '../../mail/flags.ts';
 import { SCHEMA_VERSION, SCHEMA_VERSION_WITH_RECIPIENTS } from '../database/schema.ts';
 import { digestApplied } from '../digest.ts';
 import { checkRows } from '../maintenance/check-database.ts';
+import { asOldData } from '../testing/old-data.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
 
 const hasCode = (code: string) => (error: unknown) => isProblem(error, code);
@@ -118,18 +119,16 @@ test('people: removed: not there for anybody, its addresses are free, and it com
   assertReplays(world);
 });
 
-test('people: a database from before: opens, and says from the first change on that earlier programs cannot', async () => {
-  const before = makeWorld();
-  const { mailbox } = await makeMailbox(before.store, 'anna@example.test');
-  const versionOf = (world: World): unknown =>
-    world.database.connection.prepare("SELECT value FROM meta WHERE name = 'schema_version'").get()?.['value'];
-  await before.store.commitDatabase();
-  const world = makeWorld({ journal: before.journal, image: before.database.connection.serialize() });
-  assert.equal(versionOf(world), SCHEMA_VERSION);
-  await world.store.recipients.rename(mailbox.id, { added: ['info@example.test'] });
-  await world.store.commitDatabase();
-  assert.equal(versionOf(world), SCHEMA_VERSION_WITH_RECIPIENTS);
-  const again = makeWorld({ journal: before.journal, image: world.database.connection.serialize() });
+test('people: a log from before the migrations: its first change raises the schema version, and it opens', async () => {
+  const today = makeWorld();
+  const { mailbox } = await makeMailbox(today.store, 'anna@example.test');
+  const old = () => asOldData(today, { schemaVersion: SCHEMA_VERSION });
+  assert.equal(old().database.schemaVersion, SCHEMA_VERSION);
+  await today.store.recipients.rename(mailbox.id, { added: ['info@example.test'] });
+  const { store, journal, database } = old();
+  await store.commitDatabase();
+  assert.equal(database.schemaVersion, SCHEMA_VERSION_WITH_RECIPIENTS);
+  const again = makeWorld({ journal, image: database.connection.serialize() });
   assert.equal(again.store.mailboxByAddress('info@example.test')?.id, mailbox.id);
 });
 

@@ -53,7 +53,7 @@ export interface Recipients {
   addressesOf(mailboxId: number): readonly string[];
   /** `addressesOf`, plus the aliases in the user directory: all additional addresses by which the owner is known. */
   aliasesOf(mailboxId: number): readonly string[];
-  /** Problem('MailboxNotFound' | 'AddressTaken' | 'FormatLevelTooLow' | …) */
+  /** Problem('MailboxNotFound' | 'AddressTaken' | …) */
   rename(mailboxId: number, change: NameChange): Promise<void>;
   /** Applies all of it or, after a Problem, nothing. Of a group, only the names can be changed. */
   change(mailboxId: number, change: MailboxChange): Promise<void>;
@@ -63,9 +63,9 @@ export interface Recipients {
   isLockedByOperator(mailboxId: number): boolean;
   /** Changes with every change that may end a session, and with every epoch. */
   accountsVersion(): number;
-  /** A locked mailbox still receives mail. Problem('MailboxNotFound' | 'FormatLevelTooLow') */
+  /** A locked mailbox still receives mail. Problem('MailboxNotFound') */
   setLocked(mailboxId: number, isLocked: boolean): Promise<void>;
-  /** Counts recipients in other domains, if the limits have room for them. Problem('FormatLevelTooLow') */
+  /** Counts recipients in other domains, if the limits have room for them. */
   countSent(mailboxId: number, recipients: number, limits: SendingLimits): Promise<SendingVerdict>;
   /** The unlocked accounts that have recently exceeded their sending limits. */
   limitedAddresses(): readonly string[];

@@ -1,10 +1,3 @@
-/**
- * Both ends of the references between storage groups (mail/transit/recipient-reference.ts): what a GUID means here, and
- * which recipients elsewhere the mailboxes and groups of this storage group have.
- */
-
-import { neededLevel } from '../../base/format-levels.ts';
-import { temporaryProblem } from '../../base/problem.ts';
 import { addressIn, awaitsMigration } from '../../mail/transit/recipient-reference.ts';
 import type { ChangePort } from '../change-port.ts';
 import { idFor, NO_RECIPIENTS } from '../delivery/further-recipients.ts';
@@ -17,7 +10,7 @@ export interface Referenced {
   readonly address: string;
   readonly displayName: string;
   readonly isGroup: boolean;
-  /** Its other addresses, including those in the user directory. From format level 9 on. */
+  /** Its other addresses, including those in the user directory. */
   readonly aliases?: readonly string[];
 }
 
@@ -34,7 +27,7 @@ export interface References {
   targets(reference: string): { readonly address: string | null; readonly targets: readonly string[] } | undefined;
   /** The groups that have one of these GUIDs or external addresses as a direct member. */
   parents(members: readonly string[]): ReturnType<MembershipRows['direct']>;
-  /** Owners of about `limit` references, removed ones included. Problem('Busy') before the schema is migrated. */
+  /** Owners of about `limit` references, removed ones included. */
   page(afterId: number, limit: number): { readonly owners: readonly ReferenceOwner[]; readonly next: number | null };
   /** Replaces an owner's references that await the migration, each by the reference with the same address. */
   migrate(guid: string, references: readonly string[]): Promise<void>;
@@ -48,13 +41,13 @@ export class StoredReferences implements References {
   }
 
   find(guid: string): Referenced | undefined {
-    const { queries, formatLevel } = this.#port.state();
+    const { queries } = this.#port.state();
     const found = queries.mailboxByGuid(guid);
     if (found === undefined) return undefined;
     const { id, address, displayName } = found.mailbox;
     const { recipients } = queries;
     const state = !found.isRemoved ? 'live' : recipients.moveOf(id).storageGroup === undefined ? 'removed' : 'moving';
-    const aliases = formatLevel >= neededLevel.directoryAliases ? queries.aliasesOf(id) : [];
+    const aliases = queries.aliasesOf(id);
     return { state, address, displayName, isGroup: recipients.isGroup(id), ...(aliases.length > 0 && { aliases }) };
   }
 
@@ -73,8 +66,6 @@ export class StoredReferences implements References {
 
   page(afterId: number, limit: number): ReturnType<References['page']> {
     const { queries } = this.#port.state();
-    if (!queries.hasRecipientGuids)
-      throw temporaryProblem('Busy', 'Cannot list references: the storage group is not yet at format level 8.');
     const owners: ReferenceOwner[] = [];
     let count = 0;
     for (const id of queries.recipients.whoSendElsewhere().filter((each) => each > afterId)) {

@@ -3,7 +3,6 @@
  * recoverable for a time, and a hold keeps it. The position of a pass is not stored: a failover starts a new one.
  */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { isMailFolder } from '../../mail/collection-names.ts';
 import { QUARANTINE_FOLDER } from '../../mail/mailbox-name.ts';
 import { ageLimitFor, ageLimitSettings } from '../../settings/mailbox-settings.ts';
@@ -40,7 +39,7 @@ export class Expiry {
 
   /** Continues the current pass, or starts one that is due. Returns the number of expired messages. */
   async step(periods: readonly Period[], servedMs: number): Promise<number> {
-    if (!this.isRunning && servedMs >= this.#dueAtServedMs && this.#port.state().formatLevel >= neededLevel.retention) {
+    if (!this.isRunning && servedMs >= this.#dueAtServedMs) {
       this.#pass = { mailboxId: ALL_MAILBOXES, folderIds: [] };
       this.#dueAtServedMs = servedMs + EXPIRY.intervalMs;
     }

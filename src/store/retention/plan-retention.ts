@@ -1,6 +1,5 @@
 /** Plans the removal, restoration and purge of messages. The active copy dates a removal once, for all copies. */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Dates } from '../database/passed-time.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import { planIndexRemoval } from '../emails/plan-emails.ts';
@@ -46,8 +45,7 @@ function rangesByFolder(items: readonly DeletedItem[]): FolderRanges[] {
  * it.
  */
 export function planHoldExpiry(state: PlanContext, mailboxId: number, recent: Dates | null): readonly Fact[] {
-  const { queries, mailboxState, formatLevel, wallMs } = state;
-  if (formatLevel < neededLevel.hiddenItems) return [];
+  const { queries, mailboxState, wallMs } = state;
   const settings = queries.settings.of(mailboxId);
   const { hiddenBeforeMs: knownMs = 0 } = settings;
   const hiddenBeforeMs = recent?.fromMs ?? (mailboxState.deletedItems(mailboxId, 1)[0]?.removedMs ?? 0) + 1;

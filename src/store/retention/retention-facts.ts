@@ -1,6 +1,5 @@
 /** The records about deleted items and the time that ages them. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { guid, id, optionalString, uid } from '../database/fact-fields.ts';
 import { uidRanges } from '../database/uid-ranges.ts';
 
@@ -25,20 +24,19 @@ export const retentionKinds = {
    * The time served since the last such record or the start of the epoch (passed-time.ts). The ids of deliveries up to
    * `agedLsn` have expired; 0 while none has.
    */
-  TimePassed: { kind: 21, level: neededLevel.passedTime, fields: { passedMs: b.varint, agedLsn: b.varint } },
+  TimePassed: { kind: 21, fields: { passedMs: b.varint, agedLsn: b.varint } },
   /** The messages up to each `lastUid` have been in the folder for at least `ageMs` (message-ages.ts). */
-  MessagesAged: { kind: 220, level: neededLevel.retention, fields: { folderId: id, marks: b.list(ageMark) } },
+  MessagesAged: { kind: 220, fields: { folderId: id, marks: b.list(ageMark) } },
   /** Starts an erasure (erasure.ts). `mailboxId` is a removed mailbox, or 0 if that has been purged already. */
-  MailboxErased: { kind: 221, level: neededLevel.retention, fields: { mailboxId: id, guid, erasedMs: b.varint } },
+  MailboxErased: { kind: 221, fields: { mailboxId: id, guid, erasedMs: b.varint } },
   /** From now on, only administrators see these deleted items. */
-  RetainedHidden: { kind: 247, level: neededLevel.hiddenItems, fields: { folders: b.list(folderRanges) } },
+  RetainedHidden: { kind: 247, fields: { folders: b.list(folderRanges) } },
   /** Sets rows of `purge` (discovery/purge-rows.ts), or deletes those without JSON. */
-  PurgesSet: { kind: 248, level: neededLevel.hiddenItems, fields: { mailboxId: id, rows: b.list(purgeRow) } },
+  PurgesSet: { kind: 248, fields: { mailboxId: id, rows: b.list(purgeRow) } },
 };
 
 /** MessagesRetained, for deleted items that only administrators see. */
 export const retainedAndHidden = {
   kind: 246,
-  level: neededLevel.hiddenItems,
   fields: { ...removal, isHidden: b.boolean },
 };

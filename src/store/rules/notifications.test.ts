@@ -1,13 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import PostalMime from 'postal-mime';
-import { neededLevel } from '../../base/format-levels.ts';
-import { withScript } from '../../mail/sieve/script-set.ts';
 import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
-import { ALL_MAILBOXES } from '../mailbox-state.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
 import { ANNA, BO, letter, mailOf, outboxOf, rulesWorld, sendOn, takenOver } from '../testing/rules-world.ts';
-import { makeMailbox, makeWorld, type World } from '../testing/store-world.ts';
+import type { World } from '../testing/store-world.ts';
 
 const PAGER = 'pager@far.test';
 const notified = (world: World) => outboxOf(world).map(({ to }) => to.join());
@@ -76,17 +72,6 @@ test('notify: many recipients of one message have such a rule: at most 100 notif
   const world = await rulesWorld(Object.fromEntries(recipients.map((address) => [address, script.join('')])));
   await world.store.deliver(letter(1, { recipients }));
   assert.deepEqual([notified(world).length, mailOf(world, 'u10@example.test').length], [100, 1]);
-});
-
-test('enotify and imapflags: a copy of the previous release may take over: such scripts are refused', async () => {
-  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: neededLevel.sieveExtensions - 1 }) });
-  await store.migrate();
-  await makeMailbox(store, ANNA);
-  for (const owner of [ALL_MAILBOXES, store.mailboxByAddress(ANNA)?.id ?? -1]) {
-    const put = (name: string) => store.scripts.change(owner, (all) => withScript(all, 'a', `require "${name}";`));
-    for (const name of ['enotify', 'imapflags']) await assert.rejects(put(name), { code: 'FormatLevelTooLow' });
-    await put('imap4flags');
-  }
 });
 
 test('notify: mail from outside keeps coming: 300 addresses are notified an hour and 1,000 a day, also after a failover', async () => {

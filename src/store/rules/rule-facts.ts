@@ -1,11 +1,9 @@
 /** The records about Sieve scripts and the marks that they keep between messages. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { id, optionalString } from '../database/fact-fields.ts';
 
 export const MARK_KEY_BYTES = 16;
 
-const level = neededLevel.rules;
 const mark = b.struct({ mailboxId: id, key: b.raw(MARK_KEY_BYTES), untilMs: b.varint, note: b.varint });
 
 /** That a sender was answered, an id was seen, or a message was redirected (marks.ts). */
@@ -15,7 +13,6 @@ export const ruleKinds = {
   /** `scripts`: those that are new or have another text, and with null those that are gone. */
   ScriptsChanged: {
     kind: 121,
-    level,
     fields: {
       mailboxId: id,
       scripts: b.list(b.struct({ name: b.string, text: optionalString })),
@@ -23,5 +20,5 @@ export const ruleKinds = {
     },
   },
   /** Sets marks, and deletes some that expired before `nowMs`. */
-  MarksSet: { kind: 122, level, fields: { nowMs: b.varint, marks: b.list(mark) } },
+  MarksSet: { kind: 122, fields: { nowMs: b.varint, marks: b.list(mark) } },
 };

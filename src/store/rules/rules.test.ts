@@ -4,12 +4,10 @@ import PostalMime from 'postal-mime';
 import { crc32 } from '../../base/checksum.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { DAY_MS } from '../../base/units.ts';
-import { withScript } from '../../mail/sieve/script-set.ts';
 import type { Delivery } from '../../mail/transit/delivery.ts';
 import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { digestApplied } from '../digest.ts';
 import type { Destination } from '../mail-types.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
 import {
   ANNA,
   BO,
@@ -23,7 +21,7 @@ import {
   setScript,
   takenOver,
 } from '../testing/rules-world.ts';
-import { makeMailbox, makeWorld, type World } from '../testing/store-world.ts';
+import type { World } from '../testing/store-world.ts';
 
 const NOTICE = 'INBOX: Your mail rules failed';
 const SPAM = encodeTrace({ received: 'from x', names: new Map(), spam: 'Yes, score=9.0' });
@@ -294,13 +292,6 @@ test('rules: a mailbox that moves to another storage group: takes its scripts al
   await there.store.arriving.arrive(moved);
   await there.store.deliver(letter(1, { recipients: ['eva@example.test'] }));
   assert.deepEqual(mailOf(there, 'eva@example.test'), ['Archive: letter 1']);
-});
-
-test('rules: before Set-ClusterVersion: no script is stored', async () => {
-  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: 6 }) });
-  const { mailbox } = await makeMailbox(store, ANNA);
-  const change = store.scripts.change(mailbox.id, (scripts) => withScript(scripts, 'main', 'keep;'));
-  await assert.rejects(change, { code: 'FormatLevelTooLow' });
 });
 
 test('rules: a special use: finds its folder by any name, and a folder that is created for it has it', async () => {

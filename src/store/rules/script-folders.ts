@@ -1,8 +1,3 @@
-/**
- * The folders that a mailbox's scripts can file into: its own, and shared ones under the names that LIST gives them.
- * The rights are those that an IMAP session of the mailbox has at the time of the delivery.
- */
-import { neededLevel } from '../../base/format-levels.ts';
 import { areSeparated } from '../../mail/customers.ts';
 import { isOthers, normaliseMailboxName, parentNames, printFolderId } from '../../mail/mailbox-name.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
@@ -33,14 +28,14 @@ export class ScriptFolders {
 
   /** A folder without the insert right looks like a missing one, so that a script cannot probe for it. */
   find(name: string): Folder | undefined {
-    const place = this.#placeOf(name);
+    const place = placeOfName(this.#present.queries, this.#mailboxId, name);
     const folder = place && this.#folderAt(place);
     return folder !== undefined && this.rightsIn(folder).includes('i') ? folder : undefined;
   }
 
   /** Where `:create` may create it. In another mailbox that takes the same rights as CREATE and APPEND. */
   placeForNew(name: string): FolderPlace | undefined {
-    const place = this.#placeOf(name);
+    const place = placeOfName(this.#present.queries, this.#mailboxId, name);
     if (place === undefined || isOthers(place.name) || this.#folderAt(place) !== undefined) return undefined;
     if (place.mailboxId === this.#mailboxId) return place;
     const { queries } = this.#present;
@@ -60,12 +55,6 @@ export class ScriptFolders {
     const customers = this.#site.customers?.() ?? {};
     const isAnyone = !areSeparated(customers, addressOf(this.#mailboxId), addressOf(folder.mailboxId));
     return rightsOf(this.#present, folder.id, this.#mailboxId, isAnyone);
-  }
-
-  #placeOf(name: string): FolderPlace | undefined {
-    const { queries, formatLevel } = this.#present;
-    const place = placeOfName(queries, this.#mailboxId, name);
-    return place?.mailboxId === this.#mailboxId || formatLevel >= neededLevel.sieveExtensions ? place : undefined;
   }
 
   #folderAt({ mailboxId, name }: FolderPlace): Folder | undefined {

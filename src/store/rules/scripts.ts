@@ -4,11 +4,9 @@
  */
 
 import { Mutex } from '../../base/async/mutex.ts';
-import { neededLevel } from '../../base/format-levels.ts';
-import { Problem } from '../../base/problem.ts';
 import { parseScript } from '../../mail/sieve/parse.ts';
 import type { Script } from '../../mail/sieve/script.ts';
-import { checkExtensions, findScript, type NamedScript, type ScriptSet } from '../../mail/sieve/script-set.ts';
+import { findScript, type NamedScript, type ScriptSet } from '../../mail/sieve/script-set.ts';
 import { domainOf } from '../../mail/transit/outgoing/outgoing.ts';
 import { connectorFor, type SendConnector } from '../../mail/transit/outgoing/send-connector.ts';
 import type { ChangePort } from '../change-port.ts';
@@ -23,7 +21,7 @@ import type { PlanContext } from '../plan-context.ts';
 export interface Scripts {
   /** Sorted by name. ALL_MAILBOXES selects the organisation, whose active script runs before each user's. */
   of(ownerId: number): ScriptSet;
-  /** Problem('MailboxNotFound' | 'FormatLevelTooLow'), and what `next` throws. */
+  /** Problem('MailboxNotFound'), and what `next` throws. */
   change(ownerId: number, next: (scripts: ScriptSet) => ScriptSet, source?: ChangeSource): Promise<void>;
   /** Whether scripts may redirect to other domains: those of this mailbox, or of all that have no setting for it. */
   redirectsOutside(ownerId: number): boolean;
@@ -70,10 +68,7 @@ export class StoredScripts implements Scripts {
 
   change(ownerId: number, next: (scripts: ScriptSet) => ScriptSet, source?: ChangeSource): Promise<void> {
     return this.#record((state) => {
-      const before = this.of(ownerId);
-      const wanted = next(before).toSorted((one, other) => (one.name < other.name ? -1 : 1));
-      for (const { text } of wanted)
-        if (!before.some((each) => each.text === text)) checkExtensions(text, state.formatLevel);
+      const wanted = next(this.of(ownerId)).toSorted((one, other) => (one.name < other.name ? -1 : 1));
       if (ownerId === ALL_MAILBOXES) return planSetting(state, SCRIPTS_SETTING, Buffer.from(JSON.stringify(wanted)));
       quotaOf(state, ownerId); // Problem('MailboxNotFound')
       return planScripts(state, ownerId, wanted);
@@ -117,7 +112,6 @@ export class StoredScripts implements Scripts {
 
   #record(plan: (state: PlanContext) => readonly Fact[], source?: ChangeSource): Promise<void> {
     return this.#port.change((state) => {
-      if (state.formatLevel < neededLevel.rules) throw levelTooLow();
       const facts = plan(state);
       if (facts.length > 0) this.#port.record(facts, source);
     });
@@ -181,9 +175,4 @@ function readOrganisation(state: PlanContext): Organisation {
     redirectsOutside: read(REDIRECTS_SETTING)[0] !== false,
     connectors: read(CONNECTOR_SETTING) as SendConnector[],
   };
-}
-
-function levelTooLow(): Problem {
-  const state = `the cluster writes at a format level below ${neededLevel.rules}`;
-  return new Problem('FormatLevelTooLow', `Cannot change rules: ${state}. An administrator runs Set-ClusterVersion.`);
 }

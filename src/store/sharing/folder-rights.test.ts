@@ -1,19 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../base/format-levels.ts';
+import { SCHEMA_VERSION_WITH_GRANTED_RIGHTS } from '../database/migrations.ts';
 import { digestApplied } from '../digest.ts';
+import type { Fact } from '../facts.ts';
 import { REMOVED_MAILBOX_RETENTION_MS } from '../limits.ts';
 import { ANYONE } from '../mailbox-state.ts';
+import { Queries } from '../queries.ts';
 import type { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
+import { activated, asOldData, without } from '../testing/old-data.ts';
 import { move } from '../testing/store-moves.ts';
 import { makeMailbox, makeWorld, rebuild, type World } from '../testing/store-world.ts';
 
 const [ANNA, BO, CY] = ['anna@example.test', 'bo@example.test', 'cy@example.test'];
 const SECOND = 'second@example.test';
 
-function worldOf(epoch: number, formatLevel = neededLevel.grantedRights): World {
-  return makeWorld({ seed: epoch, journal: new MemoryJournal({ epoch, formatLevel }) });
+function worldOf(epoch: number): World {
+  return makeWorld({ seed: epoch, journal: new MemoryJournal({ epoch }) });
 }
 
 const idOf = (store: StorageGroup, address: string): number => store.mailboxByAddress(address)?.id ?? -1;
@@ -26,8 +29,8 @@ function accessOf(store: StorageGroup, address: string): readonly [string, numbe
 }
 
 /** Anna shares her inbox with Bo. */
-async function sharing(formatLevel?: number) {
-  const world = worldOf(1, formatLevel);
+async function sharing() {
+  const world = worldOf(1);
   const { store } = world;
   const [{ mailbox: anna }, { mailbox: bo }] = [await makeMailbox(store, ANNA), await makeMailbox(store, BO)];
   await store.settings.setRights(inboxIn(store), { granteeId: bo.id, rights: 'lr' });
@@ -35,10 +38,21 @@ async function sharing(formatLevel?: number) {
 }
 
 /** Its second user has the id that Bo has in the first storage group. */
-async function otherGroup(formatLevel?: number): Promise<StorageGroup> {
-  const { store } = worldOf(2, formatLevel);
+async function otherGroup(): Promise<StorageGroup> {
+  const { store } = worldOf(2);
   for (const address of ['first@example.test', SECOND]) await makeMailbox(store, address);
   return store;
+}
+
+/** Before `granted_right`, a right named its user by the local id. */
+function withRightsByIds(world: World): World {
+  const queries = new Queries(world.database);
+  const rewrite = (fact: Fact): readonly Fact[] => {
+    if (fact.type !== 'RightsGranted') return without('MeetingChecksSet')(fact);
+    const granteeId = queries.mailboxByGuid(fact.guid)?.mailbox.id ?? -1;
+    return [{ type: 'RightsSet', folderId: fact.folderId, granteeId, rights: fact.rights }];
+  };
+  return asOldData(world, { schemaVersion: SCHEMA_VERSION_WITH_GRANTED_RIGHTS - 1, rewrite });
 }
 
 async function purge({ store, clock }: World): Promise<void> {
@@ -89,19 +103,20 @@ test('folder rights: the user is removed: a newcomer gets nothing, an undelete r
   assert.deepEqual([store.settings.inactiveRights(inboxIn(store)), store.settings.rightsHeldBy(bo.guid)], [[], []]);
 });
 
-test('folder rights: stored below format level 8: the migration keeps them, except those that a move has ended', async () => {
-  const { world, store, bo } = await sharing(neededLevel.grantedRights - 1);
-  const inbox = inboxIn(store);
+test('folder rights: stored by local ids: the migration keeps them, except those that a move has ended', async () => {
+  const { world: today, bo } = await sharing();
+  const inbox = inboxIn(today.store);
   const [{ mailbox: moved }, { mailbox: removed }] = [
-    await makeMailbox(store, CY),
-    await makeMailbox(store, 'di@x.test'),
+    await makeMailbox(today.store, CY),
+    await makeMailbox(today.store, 'di@x.test'),
   ];
-  for (const granteeId of [moved.id, removed.id]) await store.settings.setRights(inbox, { granteeId, rights: 'lri' });
-  await store.settings.setRights(inbox, { granteeId: ANYONE, rights: 'p' });
-  await store.recipients.remove(removed.id);
-  await move(store, await otherGroup(neededLevel.grantedRights - 1), moved.guid);
-  Object.assign(world.journal, { formatLevel: neededLevel.grantedRights });
-  await store.migrate();
+  for (const granteeId of [moved.id, removed.id])
+    await today.store.settings.setRights(inbox, { granteeId, rights: 'lri' });
+  await today.store.settings.setRights(inbox, { granteeId: ANYONE, rights: 'p' });
+  await today.store.recipients.remove(removed.id);
+  await move(today.store, await otherGroup(), moved.guid);
+  const world = activated(withRightsByIds(today));
+  const { store } = world;
   assert.deepEqual(accessOf(store, BO), ['lrp', 1]);
   assert.deepEqual(store.settings.inactiveRights(inbox), [
     { guid: removed.guid, address: removed.address, rights: 'lri', isRemoved: true },
@@ -112,10 +127,9 @@ test('folder rights: stored below format level 8: the migration keeps them, exce
 });
 
 test('folder rights: the user of a stored right was lost: the migration keeps the entry as not in effect', async () => {
-  const { world, store } = await sharing(neededLevel.grantedRights - 1);
-  world.database.connection.exec(`INSERT INTO folder_right VALUES (${inboxIn(store)}, 99, 'lr')`);
-  Object.assign(world.journal, { formatLevel: neededLevel.grantedRights });
-  await store.migrate();
+  const old = withRightsByIds((await sharing()).world);
+  old.database.connection.exec(`INSERT INTO folder_right VALUES (${inboxIn(old.store)}, 99, 'lr')`);
+  const { store } = activated(old);
   const [entry] = store.settings.inactiveRights(inboxIn(store));
   assert.deepEqual([entry?.address, entry?.rights], ['', 'lr']);
   await store.settings.removeRights(inboxIn(store), entry?.guid ?? '');

@@ -4,7 +4,6 @@
  * The shares of calendars and address books are in effect wherever the user is, so they tie no mailboxes.
  */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { isMailFolder } from '../../mail/collection-names.ts';
 import { parentNames } from '../../mail/mailbox-name.ts';
@@ -19,10 +18,7 @@ import type { GrantedRight } from './granted-rights.ts';
 
 type Source = Pick<PlanContext, 'queries' | 'mailboxState'>;
 
-/**
- * The rights of `anyone` and of the users whose mailboxes are in use here. Below format level 8 also those of removed
- * users.
- */
+/** The rights of `anyone` and of the users whose mailboxes are in use here. */
 export function activeRights({ queries, mailboxState }: Source, folderId: number): FolderRights[] {
   const granted = mailboxState.granted.onFolder(folderId).flatMap(({ guid, rights }) => {
     const user = queries.mailboxByGuid(guid);
@@ -105,9 +101,8 @@ export function planRights(state: PlanContext, folderId: number, wanted: FolderR
   return factsOf(state, folderId, { granteeId, rights });
 }
 
-function factsOf({ queries, formatLevel }: PlanContext, folderId: number, { granteeId, rights }: FolderRights): Fact[] {
-  if (granteeId === ANYONE || formatLevel < neededLevel.grantedRights)
-    return [{ type: 'RightsSet', folderId, granteeId, rights }];
+function factsOf({ queries }: PlanContext, folderId: number, { granteeId, rights }: FolderRights): Fact[] {
+  if (granteeId === ANYONE) return [{ type: 'RightsSet', folderId, granteeId, rights }];
   const user = queries.mailboxById(granteeId);
   return user === undefined
     ? []

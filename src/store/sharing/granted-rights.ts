@@ -1,7 +1,7 @@
 /**
  * The table `granted_right`: the rights of single users on folders, by the user's GUID. A row does not depend on where
  * that user is, so it outlasts a move of either side. The rights of `anyone` stay in `folder_right`, as do all rights
- * below the format level that has this table.
+ * in a database from before this table.
  */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
@@ -14,12 +14,10 @@ export type GrantedRight = Omit<FactOf<'RightsGranted'>, 'type'>;
 const GUID_DIGITS = 32;
 
 export class GrantedRights {
-  readonly #database: Database;
   readonly #rows: TableRows;
   readonly #pairs: () => StatementSync;
 
   constructor(database: Database) {
-    this.#database = database;
     this.#rows = new TableRows(database, 'granted_right');
     this.#pairs = database.prepareLater(`SELECT DISTINCT f.mailbox, m.id FROM granted_right r
       CROSS JOIN folder f ON f.id = r.folder CROSS JOIN mailbox m ON m.guid = r.guid WHERE f.name NOT GLOB '/*'`);
@@ -40,7 +38,7 @@ export class GrantedRights {
 
   /** The ids of each owner and grantee of a mail folder that this storage group has both of, in use or not. */
   pairs(): readonly (readonly [number, number])[] {
-    return this.#database.has('granted_right') ? (this.#pairs().all() as unknown as [number, number][]) : [];
+    return this.#pairs().all() as unknown as [number, number][];
   }
 
   /** For apply.ts, the only writer. */

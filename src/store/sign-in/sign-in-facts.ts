@@ -1,6 +1,5 @@
 /** The records about web sessions, second factors and links to an OpenID provider. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { type FactsOf, id } from '../database/fact-fields.ts';
 
 const sessionFields = {
@@ -30,7 +29,6 @@ const usageFields = {
 /** `secret` is in base32. */
 const factorFields = { secret: b.string, createdMs: b.varint, ...usageFields };
 const linkFields = { issuer: b.string, subject: b.string, isRevoked: b.boolean, createdMs: b.varint };
-const level = neededLevel.signIn;
 
 export type WebSession = b.ValuesOf<typeof sessionFields>;
 export type SecondFactor = b.ValuesOf<typeof factorFields>;
@@ -39,13 +37,13 @@ export type ProviderLink = b.ValuesOf<typeof linkFields>;
 export type SignInFact = FactsOf<typeof signInKinds>;
 
 export const signInKinds = {
-  WebSessionSet: { kind: 240, level, fields: { mailboxId: id, ...sessionFields } },
-  WebSessionEnded: { kind: 241, level, fields: { mailboxId: id, hash: b.string } },
-  SecondFactorAdded: { kind: 242, level, fields: { mailboxId: id, ...factorFields } },
-  SecondFactorUsed: { kind: 243, level, fields: { mailboxId: id, ...usageFields } },
-  SecondFactorRemoved: { kind: 244, level, fields: { mailboxId: id } },
+  WebSessionSet: { kind: 240, fields: { mailboxId: id, ...sessionFields } },
+  WebSessionEnded: { kind: 241, fields: { mailboxId: id, hash: b.string } },
+  SecondFactorAdded: { kind: 242, fields: { mailboxId: id, ...factorFields } },
+  SecondFactorUsed: { kind: 243, fields: { mailboxId: id, ...usageFields } },
+  SecondFactorRemoved: { kind: 244, fields: { mailboxId: id } },
   /** An empty subject removes the link. */
-  ProviderLinkSet: { kind: 245, level, fields: { mailboxId: id, ...linkFields } },
+  ProviderLinkSet: { kind: 245, fields: { mailboxId: id, ...linkFields } },
 };
 
 /** For the report of changes that a failover has lost. */

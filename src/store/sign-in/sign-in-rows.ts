@@ -67,7 +67,6 @@ export class SignInRows {
 
   /** The GUIDs of the linked mailboxes, including removed ones. */
   linkedTo(issuer: string, subject: string): string[] {
-    if (!this.#database.has('provider_link')) return [];
     const sql = 'SELECT guid FROM provider_link JOIN mailbox ON id = mailbox WHERE issuer = ? AND subject = ?';
     return this.#database
       .prepare(sql)

@@ -54,8 +54,8 @@ export class SendingRows {
     this.#placesOfSize = database.prepareLater(PLACES_OF_SIZE);
   }
 
-  /** False before the table's migration. */
-  get exists(): boolean {
+  /** False in the replay of an old log, and while the activation of an old backup plans its first records. */
+  get #exists(): boolean {
     return this.#database.has('sending_object');
   }
 
@@ -107,7 +107,6 @@ export class SendingRows {
 
   /** The open submissions of all mailboxes, the earliest first. */
   nextDue(limit: number): { mailboxId: number; id: string; dueMs: number }[] {
-    if (!this.exists) return [];
     const rows = this.#nextDue().all(limit) as unknown as readonly [number, string, number][];
     return rows.map(([mailboxId, id, dueMs]) => ({ mailboxId, id, dueMs }));
   }
@@ -140,11 +139,11 @@ export class SendingRows {
   /** A delegate's identities are in the mailboxes of others. */
   userErased(guid: string): void {
     const kind = IDENTITY_PREFIX + guid;
-    if (this.exists) this.#rows.remove('mailbox IN (SELECT id FROM mailbox) AND kind IN (?, ?)', kind, logOf(kind));
+    if (this.#exists) this.#rows.remove('mailbox IN (SELECT id FROM mailbox) AND kind IN (?, ?)', kind, logOf(kind));
   }
 
   #mailboxIds(sql: string): number[] {
-    if (!this.exists) return [];
+    if (!this.#exists) return [];
     return [...new Set((this.#database.prepare(sql).all() as unknown as readonly [number][]).flat())];
   }
 

@@ -47,7 +47,7 @@ export interface Submission extends StoredObject {
    * sees it, and it is deleted when it is finished.
    */
   readonly isScheduling?: true;
-  /** From format level 9 on: the meeting whose SCHEDULE-STATUS shows the replies. */
+  /** The meeting whose SCHEDULE-STATUS shows the replies. */
   readonly meetingUid?: string;
   /** Only the recipients whose mailboxes were full are left, and the sender has her report. */
   readonly retriesFull?: true;

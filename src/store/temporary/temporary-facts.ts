@@ -1,22 +1,17 @@
 /** The records of JMAP's short-lived data: uploads, and the results that retries get. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { guid, id } from '../database/fact-fields.ts';
-
-const level = neededLevel.jmap;
 
 export const temporaryKinds = {
   /** Adds bytes to the end of an upload, which starts with `offset` 0. */
   UploadExtended: {
     kind: 222,
-    level,
     fields: { mailboxId: id, uploadId: guid, userGuid: guid, untilMs: b.varint, offset: b.varint, bytes: b.bytes },
   },
-  UploadRemoved: { kind: 223, level, fields: { mailboxId: id, uploadId: guid } },
+  UploadRemoved: { kind: 223, fields: { mailboxId: id, uploadId: guid } },
   /** `position` is the total size of the mailbox's results so far. Those before `keptFrom` are removed. */
   CallResultsChanged: {
     kind: 224,
-    level,
     fields: {
       mailboxId: id,
       keptFrom: b.varint,

@@ -1,5 +1,3 @@
-/** A storage group whose users have Sieve scripts, and helpers to inspect it. */
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { flagNames } from '../../mail/flags.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
@@ -7,11 +5,14 @@ import { encodeStructure } from '../../mail/message/structure/structure-codec.ts
 import { withActive, withScript } from '../../mail/sieve/script-set.ts';
 import { REQUIRE_ALL } from '../../mail/sieve/testing/made-scripts.ts';
 import type { Delivery } from '../../mail/transit/delivery.ts';
+import { Packs } from '../bodies/packs.ts';
+import { Database } from '../database/database.ts';
 import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { Replayer } from '../replay.ts';
-import { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from './memory-journal.ts';
-import { makeMailbox, makeWorld, newDelivery, type World } from './store-world.ts';
+import { MemoryPacks } from './memory-packs.ts';
+import { mountStore } from './mount-store.ts';
+import { makeMailbox, makeWorld, newDelivery, SIGNATURE, TestClock, type World } from './store-world.ts';
 
 export const ANNA = 'anna@example.test';
 export const BO = 'bo@example.test';
@@ -24,8 +25,7 @@ export const CONNECTOR = { name: 'out', addressSpaces: ['*'], smartHosts: [], is
  * organisation.
  */
 export async function rulesWorld(scripts: Readonly<Record<string, string>>): Promise<World> {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: HIGHEST_LEVEL }), packBytes: 1 << 24 });
-  await world.store.migrate();
+  const world = makeWorld({ packBytes: 1 << 24 });
   for (const address of new Set([ANNA, BO, ...Object.keys(scripts).filter(Boolean)]))
     await makeMailbox(world.store, address);
   await world.store.outbox.settings.set('connector/out', Buffer.from(JSON.stringify(CONNECTOR)));
@@ -92,10 +92,11 @@ export async function sendOn(world: World): Promise<number> {
 
 /** Another copy, which has the first `count` records, becomes active. */
 export function takenOver({ journal: { records } }: World, count = records.length): World {
-  const journal = new MemoryJournal({ epoch: 2, formatLevel: HIGHEST_LEVEL });
-  const { database, packs, clock, device } = makeWorld({ packBytes: 1 << 24 });
+  const journal = new MemoryJournal({ epoch: 2 });
+  const [device, clock] = [new MemoryPacks(), new TestClock()];
+  const [database, packs] = [new Database({ path: ':memory:', signature: SIGNATURE }), new Packs(device, 1 << 24)];
   const replayer = new Replayer({ database, packs });
   for (const record of records.slice(0, count)) replayer.apply(record);
-  const store = new StorageGroup({ database, packs, journal, clock, random: new SeededRandom(2) });
+  const store = mountStore({ database, packs, journal, clock, random: new SeededRandom(2) });
   return { database, packs, clock, device, journal, store };
 }

@@ -1,11 +1,13 @@
 /** An in-memory storage group with its journal, packs and clock, and helpers to rebuild it as another copy would. */
-import { present } from '../../base/assert.ts';
+
+import { assert, present } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure/structure-codec.ts';
 import { printTraceHeader, traceFields } from '../../mail/transit/trace-header.ts';
 import type { PieceSizes } from '../bodies/large-messages.ts';
+import { PLACE_COLUMNS, placeOf } from '../bodies/pack-entry.ts';
 import { Packs } from '../bodies/packs.ts';
 import { Database } from '../database/database.ts';
 import { digestApplied } from '../digest.ts';
@@ -80,6 +82,14 @@ export function rebuild(world: World): { database: Database; packs: Packs; diges
   const replayer = new Replayer({ database, packs });
   for (const record of world.journal.records) replayer.apply(record);
   return { database, packs, digest: digestApplied(database).sha256 };
+}
+
+/** Reads every body with its checksum. Returns how many there are. */
+export function assertBodiesReadable({ database, packs }: Pick<World, 'database' | 'packs'>): number {
+  const rows: unknown[] = database.prepare(`SELECT ${PLACE_COLUMNS} FROM body`).all();
+  for (const place of rows.map((row) => placeOf(row as unknown[])))
+    assert(packs.read(place).length === place.sizeBytes, 'A body has the size that its row states');
+  return rows.length;
 }
 
 export async function makeMailbox(store: StorageGroup, address: string): Promise<{ mailbox: Mailbox; inbox: Folder }> {

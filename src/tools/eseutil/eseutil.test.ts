@@ -163,11 +163,11 @@ test('eseutil /r: records that only the log has: are in the database after, and 
     assert.match((await run(({ print }) => dumpHeader(root, print))).text, /Dirty Shutdown/);
     assert.equal(count(root), 10);
     const proven = await run((out) => softRecovery(root, { all: false }, out));
-    // The last record's success is told by no later record.
-    assert.match(proven.text, /Replayed 29 records/);
+    // A message is two records, with its save date. No later record tells of the last message's success.
+    assert.match(proven.text, /Replayed 58 records/);
     assert.match(proven.text, /stay in the log/);
     assert.equal(count(root), 39);
-    assert.match((await run((out) => softRecovery(root, { all: true }, out))).text, /Replayed 1 records/);
+    assert.match((await run((out) => softRecovery(root, { all: true }, out))).text, /Replayed 2 records/);
     assert.match((await run((out) => softRecovery(root, { all: true }, out))).text, /Replayed 0 records/);
     assert.match((await run(({ print }) => dumpHeader(root, print))).text, /State: +Clean Shutdown/);
     assert.deepEqual((await check(root)).findings, []);

@@ -1,6 +1,5 @@
 /** The records about an account's directory identity, its lock and its sending counts. The rules of facts.ts apply. */
 import * as b from '../../../base/binary.ts';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { id, optionalNumber, optionalString } from '../../database/fact-fields.ts';
 
 const accountFields = {
@@ -18,13 +17,12 @@ export type Account = b.ValuesOf<typeof accountFields>;
 export type SentCount = b.ValuesOf<typeof countFields> & { readonly isRefused: boolean };
 
 export const accountKinds = {
-  AccountSet: { kind: 91, level: neededLevel.accounts, fields: { mailboxId: id, ...accountFields } },
+  AccountSet: { kind: 91, fields: { mailboxId: id, ...accountFields } },
   /** Sets the period's count. The account's periods that began before `keptFromMs` are forgotten. */
   SentCounted: {
     kind: 92,
-    level: neededLevel.accounts,
     fields: { ...countFields, keptFromMs: b.varint, isRefused: b.boolean },
   },
   /** Binds the mailbox to a directory user, or with null to none. Any other mailbox with this identity loses it. */
-  IdentityBound: { kind: 98, level: neededLevel.identities, fields: { mailboxId: id, identity: optionalString } },
+  IdentityBound: { kind: 98, fields: { mailboxId: id, identity: optionalString } },
 };

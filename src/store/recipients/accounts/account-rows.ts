@@ -1,4 +1,4 @@
-/** The table `account`. A mailbox without a row has an open account, as all have before the table's migration. */
+/** The table `account`. A mailbox without a row has an open account. */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../../database/database.ts';
 import { wholeRow } from '../../database/row-sum.ts';
@@ -36,7 +36,7 @@ export class AccountRows {
   }
 
   of(mailboxId: number): Account {
-    const row = this.#database.has('account') ? this.#database.rows.get('account', this.#get(), mailboxId) : undefined;
+    const row = this.#database.rows.get('account', this.#get(), mailboxId);
     return row === undefined ? OPEN : { generation: Number(row[1]), lockedMs: row[2] as number | null };
   }
 

@@ -1,16 +1,9 @@
-/**
- * The addresses that the user directory gives to a mailbox, as front ends last reported them. They say who the owner is
- * in meetings, identities and commands, but reserve no address and route no mail. They are one of the mailbox's
- * settings, so they move with it.
- */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
 import type { ChangePort } from '../../change-port.ts';
 import type { Mailbox } from '../../mail-types.ts';
 import { planMailboxSettings } from '../../mailbox-settings/plan-settings.ts';
 
 export interface DirectoryAliases {
-  /** Undefined below the format level that supports directory aliases. */
   of(mailboxId: number): readonly string[] | undefined;
   ownersOf(alias: string): readonly Mailbox[];
   /** Pages through the mailboxes that have directory aliases. */
@@ -20,7 +13,6 @@ export interface DirectoryAliases {
 }
 
 export function directoryAliases(port: ChangePort): DirectoryAliases {
-  const isKept = (): boolean => port.state().formatLevel >= neededLevel.directoryAliases;
   const of = (mailboxId: number) => port.state().queries.settings.of(mailboxId).directoryAliases ?? [];
   const ownersOf = (alias: string): Mailbox[] => {
     const { queries } = port.state();
@@ -35,7 +27,7 @@ export function directoryAliases(port: ChangePort): DirectoryAliases {
     if (facts.length > 0) port.record(facts);
   };
   return {
-    of: (mailboxId) => (isKept() ? of(mailboxId) : undefined),
+    of,
     ownersOf,
     after(afterId, limit) {
       const { queries } = port.state();
@@ -49,7 +41,6 @@ export function directoryAliases(port: ChangePort): DirectoryAliases {
     },
     set: (address, given) =>
       port.change(({ queries }) => {
-        if (!isKept()) return;
         const aliases = [...new Set(given.map(canonicalAddress))].sort();
         const ownerId = address === null ? undefined : queries.mailboxByAddress(address)?.id;
         for (const { id } of aliases.flatMap(ownersOf))

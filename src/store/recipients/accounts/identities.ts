@@ -3,7 +3,6 @@
  * what the directory says; each change is decided here, and only if the mailbox still has the owner they assumed.
  */
 
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
 import { domainOf } from '../../../mail/transit/outgoing/outgoing.ts';
@@ -35,8 +34,7 @@ export interface UnboundMailbox {
 }
 
 export interface Identities {
-  /** False below the format level that supports directory identities. */
-  isKept(): boolean;
+  isKept?(): boolean;
   /** The primary address of the user's mailbox. This and `holderOf` throw Problem('Busy') while it is moved here. */
   addressOf(identity: string): string | undefined;
   holderOf(address: string): AddressHolder | undefined;
@@ -61,10 +59,6 @@ export class StoredIdentities implements Identities {
 
   constructor(port: ChangePort) {
     this.#port = port;
-  }
-
-  isKept(): boolean {
-    return this.#port.state().formatLevel >= neededLevel.identities;
   }
 
   addressOf(identity: string): string | undefined {

@@ -32,7 +32,6 @@ export class IdentityRows {
 
   #find(column: 'mailbox' | 'identity', value: number | string): Row | undefined {
     const database = this.#database;
-    if (!database.has(TABLE)) return undefined;
     this.#byColumn[column] ??= database.prepare(`SELECT ${wholeRow(TABLE)} FROM ${TABLE} WHERE ${column} = ?`);
     return database.rows.get(TABLE, this.#byColumn[column], value);
   }

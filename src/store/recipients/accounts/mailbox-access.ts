@@ -4,7 +4,6 @@
  */
 
 import { present as mustBe } from '../../../base/assert.ts';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import type { Random } from '../../../base/random.ts';
 import { ROOM_MAIL_AGE_LIMIT_MS } from '../../../settings/mailbox-settings.ts';
@@ -21,11 +20,9 @@ import type { AppPassword, Passkey } from './access-facts.ts';
 import { hashOfAppPassword, newAppPassword } from './app-password-text.ts';
 import { planEndOfSessions } from './plan-account.ts';
 
-/** Changes throw Problem('MailboxNotFound' | 'FormatLevelTooLow'), and the Problems that their comments list. */
+/** Changes throw Problem('MailboxNotFound'), and the Problems that their comments list. */
 export interface MailboxAccess {
-  /** False below the format level that supports these features. */
-  isKept(): boolean;
-
+  isKept?(): boolean;
   isShared(mailboxId: number): boolean;
   /** Throws the Problems of MailStore.createMailbox. */
   createShared(names: Pick<Mailbox, 'address' | 'displayName'>, isRoom?: boolean): Promise<Mailbox>;
@@ -80,10 +77,6 @@ export class StoredAccess implements MailboxAccess {
 
   get #rows() {
     return this.#port.state().queries.access;
-  }
-
-  isKept(): boolean {
-    return this.#port.state().formatLevel >= neededLevel.mailboxAccess;
   }
 
   isShared(mailboxId: number): boolean {

@@ -4,13 +4,12 @@ import { HOUR_MS } from '../../../base/units.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
 import { noSendingLimits } from '../../../settings/transport-settings.ts';
 import { digestApplied } from '../../digest.ts';
-import { MemoryJournal } from '../../testing/memory-journal.ts';
 import { makeMailbox, makeWorld, rebuild } from '../../testing/store-world.ts';
 
 const LIMITS = { recipientsPerHour: 10, recipientsPerDay: 15 };
 
 test('sending limits: an account reaches them: it waits for the hour, then for the day, and nobody else does', async () => {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 7 }) });
+  const world = makeWorld();
   const { store, clock, journal } = world;
   const anna = (await makeMailbox(store, 'anna@example.test')).mailbox.id;
   const bo = (await makeMailbox(store, 'bo@example.test')).mailbox.id;
@@ -37,7 +36,7 @@ test('sending limits: an account reaches them: it waits for the hour, then for t
 });
 
 test('sending limits: a mailbox has its own: they go before those of all, one by one, until they are taken back', async () => {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 7 }) });
+  const world = makeWorld();
   const { store, journal } = world;
   const news = (await makeMailbox(store, 'news@example.test')).mailbox.id;
   const send = (recipients: number, limits = LIMITS) => store.recipients.countSent(news, recipients, limits);

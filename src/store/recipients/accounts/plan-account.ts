@@ -1,6 +1,5 @@
 /** Decides what is recorded of an account (account-facts.ts). */
 
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import { DAY_MS, HOUR_MS } from '../../../base/units.ts';
 import type { InternalChange } from '../../../settings/mailbox-settings.ts';
@@ -21,9 +20,8 @@ export function planLock(
   return [{ type: 'AccountSet', mailboxId, generation: generation + 1, lockedMs: sinceMs }];
 }
 
-/** Below the format level that records a lock's owner, no lock counts as the operator's. */
-export function isLockedByOperator({ queries, formatLevel }: PlanContext, mailboxId: number): boolean {
-  if (formatLevel < neededLevel.lockOwners || queries.accounts.of(mailboxId).lockedMs === null) return false;
+export function isLockedByOperator({ queries }: PlanContext, mailboxId: number): boolean {
+  if (queries.accounts.of(mailboxId).lockedMs === null) return false;
   return queries.settings.of(mailboxId).isLockedByCustomer === undefined;
 }
 
@@ -37,7 +35,6 @@ export function lockOwnerAfter(
   isLocked: boolean,
   isByCustomer = false,
 ): InternalChange | undefined {
-  if (state.formatLevel < neededLevel.lockOwners) return undefined;
   if (!isByCustomer || !isLockedByOperator(state, mailboxId))
     return { isLockedByCustomer: (isLocked && isByCustomer) || null };
   if (isLocked) return undefined;
@@ -47,12 +44,7 @@ export function lockOwnerAfter(
   );
 }
 
-/** Below the format level that has accounts, sessions end because their mailbox is not found. */
-export function planEndOfSessions(
-  { queries, formatLevel }: PlanContext,
-  mailboxId: number,
-): readonly FactOf<'AccountSet'>[] {
-  if (formatLevel < neededLevel.accounts) return [];
+export function planEndOfSessions({ queries }: PlanContext, mailboxId: number): readonly FactOf<'AccountSet'>[] {
   const account = queries.accounts.of(mailboxId);
   return [{ type: 'AccountSet', mailboxId, ...account, generation: account.generation + 1 }];
 }

@@ -36,7 +36,6 @@ export class SentCounts {
   }
 
   #read(statement: () => StatementSync, parameter: number): readonly SentCount[] {
-    if (!this.#database.has('sent_count')) return [];
     return this.#database.rows.all('sent_count', statement(), parameter).map((row) => ({
       mailboxId: Number(row[0]),
       fromMs: Number(row[1]),

@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { present } from '../../../base/assert.ts';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { readFrame } from '../../../log/record.ts';
 import { TransactionLog } from '../../../log/transaction-log.ts';
 import { UidSet } from '../../../mail/uid-set.ts';
 import { CopyFolder } from '../../../platform/disk/copy-folder.ts';
 import { machineClock, machineRandom } from '../../../platform/process/machine.ts';
+import type { PieceSizes } from '../../../store/bodies/large-messages.ts';
 import { Packs } from '../../../store/bodies/packs.ts';
 import { Database } from '../../../store/database/database.ts';
 import type { Journal } from '../../../store/database/journal.ts';
@@ -19,7 +19,8 @@ import { PIECE_SIZES } from '../../../store/limits.ts';
 import type { NewMessage } from '../../../store/mail-types.ts';
 import { Replayer } from '../../../store/replay.ts';
 import { takeSnapshot } from '../../../store/snapshot.ts';
-import { StorageGroup } from '../../../store/storage-group.ts';
+import type { StorageGroup } from '../../../store/storage-group.ts';
+import { mountStore, UNCOMPRESSED } from '../../../store/testing/mount-store.ts';
 import { newDelivery, newMessage } from '../../../store/testing/store-world.ts';
 
 export interface CopyFixture {
@@ -45,7 +46,7 @@ export interface FixtureOptions {
   /** Half of the uncommitted messages are in a folder that is also created after that commit. */
   readonly hasLateFolder?: boolean;
   readonly fileSizeBytes?: number;
-  /** Uses the format level that compresses. A number sets the size of each frame. */
+  /** Without it, messages are stored as they are. A number sets the size of each frame. */
   readonly compresses?: true | number;
 }
 
@@ -68,16 +69,14 @@ export async function makeCopy(options: FixtureOptions): Promise<CopyFixture> {
   const packs = new Packs(folder.openPacks());
   new Replayer({ database, packs }).apply(readFrame(first));
   const { compresses } = options;
-  const store = new StorageGroup({
+  const store = mountStore({
     database,
     packs,
-    journal: journalOf(log, compresses === undefined ? 2 : neededLevel.compression),
-    pieceSizes:
-      typeof compresses === 'number' ? { ...PIECE_SIZES, wholeBytes: compresses, pieceBytes: compresses } : undefined,
+    journal: journalOf(log),
+    pieceSizes: pieceSizesFor(compresses),
     clock: machineClock,
     random: machineRandom,
   });
-  await store.migrate();
   await fill(store, options);
   await store.commitDatabase(() => folder.checkpointDatabase());
   await addUncommitted(store, options);
@@ -88,6 +87,12 @@ export async function makeCopy(options: FixtureOptions): Promise<CopyFixture> {
   packs.close();
   await folder.close();
   return { root, remove: () => rmSync(data, { recursive: true, force: true }) };
+}
+
+function pieceSizesFor(compresses: FixtureOptions['compresses']): PieceSizes {
+  if (compresses === true) return PIECE_SIZES;
+  if (compresses !== undefined) return { ...PIECE_SIZES, wholeBytes: compresses, pieceBytes: compresses };
+  return UNCOMPRESSED;
 }
 
 function startEpoch(log: TransactionLog): Buffer {
@@ -105,10 +110,9 @@ function startEpoch(log: TransactionLog): Buffer {
 }
 
 /** A record counts as committed once it is durable here, as on a copy that is alone. */
-function journalOf(log: TransactionLog, formatLevel: number): Journal {
+function journalOf(log: TransactionLog): Journal {
   return {
     admit: (bytes) => log.admit(bytes),
-    formatLevel,
     nextLsn: () => log.endLsn + 1,
     append: (kind, payload) => log.append(kind, payload).lsn,
     committed: (lsn) => log.durable(lsn),
