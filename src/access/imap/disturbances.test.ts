@@ -10,7 +10,8 @@ import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { MIB } from '../../base/units.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
 import { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
-import { Client, literal, makeWorld } from './testing/imap-world.ts';
+import { UNCOMPRESSED } from '../../store/testing/mount-store.ts';
+import { Client, literal, makeWorld, storeInInbox } from './testing/imap-world.ts';
 import { UploadSpace } from './upload-space.ts';
 
 /** Two slices, and the step that ends each. */
@@ -57,8 +58,9 @@ const DISTURBANCES: Readonly<Record<string, Disturbance>> = {
 };
 
 /** A copy whose clock is moved by work alone. */
-async function countingWorld() {
-  const world = await makeWorld();
+async function countingWorld(hasMail: boolean) {
+  // Mail that is stored without frames is the most work to read, because its one checksum covers all of it.
+  const world = await makeWorld(hasMail ? { pieceSizes: UNCOMPRESSED } : {});
   const { clock, packs, journal } = world;
   let workMs = 0;
   const after = clock.after.bind(clock);
@@ -92,9 +94,9 @@ async function feed({ session }: Client, text: string): Promise<void> {
 
 for (const [name, { mail, says, sessions = 1 }] of Object.entries(DISTURBANCES))
   test(`disturbances: ${name}: no turn is long, and another person's NOOP waits for two at most`, async () => {
-    const { world, client } = await countingWorld();
+    const { world, client } = await countingWorld(mail !== undefined);
     const { clock, store } = world;
-    if (mail !== undefined) await feed(client(), append(mail()));
+    if (mail !== undefined) await storeInInbox(world, mail());
     world.forgetBodies();
     const busy = Array.from({ length: sessions }, () => client());
     for (const one of busy) await one.say('s SELECT INBOX');

@@ -9,7 +9,6 @@ import { isScriptName } from './check-arguments.ts';
 import { sieveLimits } from './limits.ts';
 import { parseScript } from './parse.ts';
 import { shown } from './script-error.ts';
-import { extensionsAt, levelOfExtension, sieveExtensions } from './signatures.ts';
 
 export interface NamedScript {
   readonly name: string;
@@ -23,19 +22,6 @@ export type ScriptSet = readonly NamedScript[];
 export function checkScript(text: string): void {
   checkSize(Buffer.byteLength(text));
   parseScript(text);
-}
-
-/** After a failover, a copy of the previous release would fail on such a script. Problem('FormatLevelTooLow') */
-export function checkExtensions(text: string, formatLevel: number): void {
-  const available = extensionsAt(formatLevel);
-  if (available.length === sieveExtensions.length) return;
-  const missing = [...parseScript(text).extensions].find((name) => !available.includes(name));
-  if (missing === undefined) return;
-  const state = `"${missing}" needs format level ${levelOfExtension(missing)}`;
-  throw new Problem(
-    'FormatLevelTooLow',
-    `Cannot store the script: ${state}. An administrator must run Set-ClusterVersion.`,
-  );
 }
 
 /** Problem('ScriptNameInvalid' | 'ScriptTooLarge' | 'TooManyScripts' | 'NoRoomForScript') */

@@ -1,5 +1,4 @@
 /** The vocabulary of Sieve: each command and test with its arguments, and the extension that brings it. */
-import { neededLevel } from '../../base/format-levels.ts';
 
 /** As a script requires them, and as ManageSieve announces them. */
 export const sieveExtensions = [
@@ -32,16 +31,6 @@ export const sieveExtensions = [
 ] as const;
 
 export type Extension = (typeof sieveExtensions)[number];
-
-/** The extensions that every copy of a cluster at this format level can run. */
-export function extensionsAt(formatLevel: number): readonly Extension[] {
-  return sieveExtensions.filter((name) => levelOfExtension(name) <= formatLevel);
-}
-
-export function levelOfExtension(name: Extension): number {
-  if (name === 'mailboxid') return neededLevel.ruleTargets;
-  return name === 'enotify' || name === 'imapflags' ? neededLevel.sieveExtensions : 0;
-}
 
 export type ArgumentKind = 'string' | 'list' | 'number';
 

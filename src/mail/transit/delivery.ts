@@ -6,7 +6,6 @@
 
 import { assert } from '../../base/assert.ts';
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Pieces } from '../../base/pieces.ts';
 import { MIB } from '../../base/units.ts';
 
@@ -70,12 +69,6 @@ export const deliveryLimits = {
   /** Code and message of one refusal. */
   maxReasonBytes: 1_024,
 };
-
-const EARLIER_MAX_RECIPIENTS = 1_000;
-
-export function maxRecipientsAt(formatLevel: number): number {
-  return formatLevel >= neededLevel.largeGroups ? deliveryLimits.maxRecipients : EARLIER_MAX_RECIPIENTS;
-}
 
 const FORMAT = 1;
 /** The same fields, for outgoing mail. */

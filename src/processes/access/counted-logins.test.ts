@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ScramClient } from '../../access/testing/scram-client.ts';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { loginWorld, makeUser, moveMailbox, PASSWORD } from '../../directory/testing/login-world.ts';
@@ -15,7 +14,7 @@ const [ANNA, BO, CY] = ['anna@example.test', 'bo@example.test', 'cy@example.test
 const remoteAddress = '192.0.2.1';
 
 async function setUp() {
-  const world = await loginWorld(HIGHEST_LEVEL);
+  const world = await loginWorld();
   const { authenticator, clock, done, first, second } = world;
   // Its clock stands still, so it saves nothing.
   const lastLogins = new LastLogins({ path: '', clock: new ManualClock(), logger: silentLogger });

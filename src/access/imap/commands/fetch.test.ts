@@ -3,8 +3,9 @@ import { mock, test } from 'node:test';
 import fc from 'fast-check';
 import { parseMessage } from '../../../mail/message/mime.ts';
 import { encodeStructure } from '../../../mail/message/structure/structure-codec.ts';
+import { UNCOMPRESSED } from '../../../store/testing/mount-store.ts';
 import { sessionLimits } from '../../limits.ts';
-import { Client, type ImapWorld, literal, makeWorld } from '../testing/imap-world.ts';
+import { Client, type ImapWorld, literal, makeWorld, storeInInbox } from '../testing/imap-world.ts';
 
 const mail = [
   'Date: Wed, 17 Jul 1996 02:23:25 -0700',
@@ -228,13 +229,11 @@ test('fetch: BODY[] sets \\Seen and says so, PEEK and EXAMINE do not', async () 
 });
 
 test('fetch: a damaged message: the others come, the answer says NO', async () => {
-  const world = await makeWorld();
-  const client = await open(
-    world,
-    'Subject: one\r\n\r\n1',
-    `Subject: two\r\n\r\n${'x'.repeat(9_000_000)}`,
-    'Subject: three\r\n\r\n3',
-  );
+  const world = await makeWorld({ pieceSizes: UNCOMPRESSED });
+  for (const text of ['one\r\n\r\n1', `two\r\n\r\n${'x'.repeat(9_000_000)}`, 'three\r\n\r\n3'])
+    await storeInInbox(world, `Subject: ${text}`);
+  const client = new Client(world);
+  await client.say('s SELECT INBOX');
   const [{ pack, length }] = world.packs.list() as [{ pack: number; length: number }];
   world.packs.damage(pack, length - 8_990_000);
   const response = await client.say('a FETCH 1:3 BODY.PEEK[TEXT]<0.1>');

@@ -1,16 +1,20 @@
 /** An in-memory storage group with one mailbox, and clients for IMAP sessions on it. Everything runs in one thread. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { present } from '../../../base/assert.ts';
 import { BufferPool } from '../../../base/buffer-pool.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { openMemoryFile } from '../../../base/testing/memory-file.ts';
+import { INBOX } from '../../../mail/mailbox-name.ts';
+import { parseMessage } from '../../../mail/message/mime.ts';
 import { Account, type FilingListener } from '../../../mailbox/account/account.ts';
 import { accountLimits } from '../../../mailbox/account/limits.ts';
 import type { SearchReader } from '../../../mailbox/account/search-reader.ts';
 import { SessionScheduler } from '../../../mailbox/account/session-scheduler.ts';
 import { searchHere } from '../../../mailbox/testing/search-here.ts';
+import type { PieceSizes } from '../../../store/bodies/large-messages.ts';
 import { Packs } from '../../../store/bodies/packs.ts';
 import { Database } from '../../../store/database/database.ts';
 import type { MailStore } from '../../../store/mail-store.ts';
@@ -43,13 +47,27 @@ interface MadeWorld extends ImapWorld {
   readonly forgetBodies: () => void;
 }
 
-export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?: number } = {}): Promise<MadeWorld> {
+interface WorldOptions {
+  readonly commitsAtOnce?: boolean;
+  readonly pieceSizes?: PieceSizes;
+  /** Has no effect. */
+  readonly formatLevel?: number;
+}
+
+export async function makeWorld(options: WorldOptions = {}): Promise<MadeWorld> {
   const journal = new MemoryJournal({ commitsAtOnce: options.commitsAtOnce ?? true });
   const packs = new MemoryPacks();
   const clock = new ManualClock();
   const database = new Database({ path: ':memory:', signature: Buffer.alloc(16, 1) });
   const bodies = new Packs(packs);
-  const store = mountStore({ database, packs: bodies, journal, clock, random: new SeededRandom(1) });
+  const store = mountStore({
+    database,
+    packs: bodies,
+    journal,
+    clock,
+    random: new SeededRandom(1),
+    pieceSizes: options.pieceSizes,
+  });
   const mailbox = await store.createMailbox({ address: 'jo@example.org', displayName: 'Jo', credential: null });
   return {
     store,
@@ -63,6 +81,13 @@ export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?
     searchReader: searchHere,
     forgetBodies: () => bodies.returnTo(database.tally),
   };
+}
+
+/** Bypasses APPEND, which stores a large upload in frames even in an `UNCOMPRESSED` world. */
+export async function storeInInbox({ store, mailboxId }: ImapWorld, text: string): Promise<void> {
+  const inbox = present(store.folderByName(mailboxId, INBOX), 'There is an inbox');
+  const bytes = Buffer.from(text, 'latin1');
+  await store.append(inbox.id, [{ bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: 0 }]);
 }
 
 export interface ClientOptions {

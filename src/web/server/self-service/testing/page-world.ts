@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import type { LastLogin } from '../../../../admin/recipients/sign-in/login-methods.ts';
-import { HIGHEST_LEVEL } from '../../../../base/format-levels.ts';
 import { silentLogger } from '../../../../base/logger.ts';
 import { SeededRandom } from '../../../../base/random.ts';
 import { MemoryNetwork } from '../../../../base/testing/memory-network.ts';
@@ -19,7 +18,7 @@ export const [ANNA, BO] = ['anna@example.test', 'bo@example.test'];
 export const HOST = 'mail.example.test:444';
 
 export async function pageWorld(webRequest: SelfServiceOptions['webRequest'] = () => assert.fail()) {
-  const world = await loginWorld(HIGHEST_LEVEL);
+  const world = await loginWorld();
   const { clock, authenticator, groups, done, accountPolicy } = world;
   const [anna, bo] = [await makeUser(world.first.store, ANNA), await makeUser(world.first.store, BO)];
   const random = new SeededRandom(3);
