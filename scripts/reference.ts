@@ -97,16 +97,16 @@ const read = (path: string): string => readFileSync(join(projectRoot, path), 'ut
 
 function levelRows(): string[] {
   const source = read('src/base/format-levels.ts').replaceAll(/(?<=^ {2}\/\/ .*)\n {2}\/\//gm, '');
-  return Object.entries(neededLevel).map(([feature, level]) => {
+  return Object.entries<number>(neededLevel).map(([feature, level]) => {
     const [, written, below] = new RegExp(`// (.+)\\. Below: (.+)\\.\n {2}${feature}: `).exec(source) ?? [];
     if (below === undefined) throw new Error(`neededLevel.${feature} needs a comment: "What is written. Below: …."`);
     return `| ${level} | ${written} | ${below} |\n`.replaceAll('](docs/', '](../');
   });
 }
 
-/** The committed page, with the rows for the levels above 1 regenerated. */
+/** The committed page, with the rows after the first of its table of levels regenerated. */
 export function upgradePage(): string {
-  return read(upgradePath).replace(/(?<=^\| 1 \| .*\n)(\|.*\n)*/m, () => levelRows().join(''));
+  return read(upgradePath).replace(/(?<=^\| level \| written .*\n.*\n.*\n)(\|.*\n)*/m, () => levelRows().join(''));
 }
 
 if (import.meta.main) {
