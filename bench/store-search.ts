@@ -3,6 +3,7 @@
  * is measured and not a network's. The content index runs in its own thread, as in a copy's process.
  */
 
+import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { StructureCache } from '../src/access/imap/fetch/structure-cache.ts';
@@ -42,6 +43,8 @@ export class BenchClient {
     const turns = new SessionScheduler({ clock: machineClock, sliceMs: accountLimits.sliceMs, yieldTurn });
     this.#session = new ImapSession({
       account: new Account({ store, mailboxId, clock: machineClock, turns, searchReader }),
+      connectionId: randomBytes(16),
+      onRest: () => undefined,
       uploads: new UploadSpace(machineClock, openMemoryFile),
       recent: new RecentRegistry({ store, clock: machineClock, logger: silentLogger }),
       structures: new StructureCache(),

@@ -186,11 +186,6 @@ export const descriptionMethods = {
   }),
   removeHost: defineMethod('remove-host', { ...quickCall, request: v.object({ host: text, witness }) }),
   changeNetworks: defineMethod('change-networks', { ...quickCall, request: unchecked<NetworkChange>() }),
-  /** `copyPorts` has all ports of each host's copies. */
-  changeStorageGroups: defineMethod('change-storage-groups', {
-    ...quickCall,
-    request: v.object({ storageGroups: texts, copyPorts: v.record(text, ports) }),
-  }),
   changeDomains: defineMethod('change-accepted-domains', {
     ...quickCall,
     request: v.object({ what: v.picklist(['add', 'remove']), domain: text }),

@@ -2,12 +2,10 @@
  * Reads and changes the organisation's settings (service/organisation/organisation-sync.ts). Changes go to one storage
  * group, their home.
  */
-import { neededLevel } from '../base/format-levels.ts';
 import { temporaryProblem } from '../base/problem.ts';
 import type { Method } from '../base/wire/method.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { isCurrent, moveHome, organisationOf, servedFromHome } from '../cluster/register/configuration/organisation.ts';
-import { formatLevelOf } from '../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { settingsMethods } from '../copy-api/mailflow/settings-methods.ts';
 import type { CheckResult } from './check-result.ts';
@@ -16,10 +14,6 @@ import type { AdminContext } from './context.ts';
 import { listEach, orUndefinedOnProblem } from './each-storage-group.ts';
 import { hostMethods } from './host-methods.ts';
 import { type StorageGroup, storageGroupsOf } from './objects.ts';
-
-export function hasHome(document: RegisterDocument): boolean {
-  return formatLevelOf(document) >= neededLevel.organisation;
-}
 
 /** Returns one response, or one per storage group while each has its own settings. Problem('NotActive' | …) */
 export async function askOrganisation<Q, A>(

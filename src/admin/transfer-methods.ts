@@ -107,8 +107,4 @@ export const transferMethods = {
     request: v.object({ guid: text, from: text, to: text, endsTies: truth }),
     response: v.object({ address: text, pauseMs: number }),
   }),
-  copySendingSettings: defineMethod('copy-sending-settings', {
-    ...slowCall,
-    request: v.object({ from: text, to: text }),
-  }),
 };

@@ -184,14 +184,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     forgetOldTokens(document, register);
   };
   const served = { ...common, settings, keptRegister, local, frontEnds, addresses, clock: machineClock, logger };
-  const administration = openAdministration({
-    ...served,
-    jobs,
-    alarm,
-    keeper,
-    formats: ownSoftware,
-    onChanged: onSeen,
-  });
+  const administration = openAdministration({ ...served, jobs, alarm, keeper, onChanged: onSeen });
   const { tasks, copyMoves, lift } = administration;
   const edited = openEdited(parts, hostList, administration);
   const stopListening = listenForRequests(parts, administration, { copies, keeper }, { network, local });
@@ -201,20 +194,16 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     // The processes read the format level and the settings from this host's files.
     if (first !== undefined) settings.seen(first);
     await settings.written;
-    if (isMailboxHost) {
-      for (const part of [cluster, copies, addresses]) part.start();
-      watches.push(tasks.description.start(), tasks.copyMaker.start());
-      watches.push(watchHostReach({ config, cluster, copies, links, clock: machineClock, logger }));
-    }
+    if (isMailboxHost) watches.push(...startNode(served, tasks));
     for (const part of [frontEnds, alarm]) part.start();
-    const watched = { ...common, keys: new HostKeys({ ...common, ...parts }), clock: machineClock, logger, onSeen };
+    const watched = { ...served, keys: new HostKeys({ ...common, ...parts }), onSeen };
     watches.push(watchHostList(watched, () => void settings.written.then(() => frontEnds.onRegisterPolled())));
     if (takesCommands(config)) watches.push(edited.watch(), tasks.audit.start(), pruneTrackingLog(watched));
   };
   return {
     start: async () => {
       networks.start();
-      watches.push(watchForForcedQuorum({ ...common, clock: machineClock, logger }));
+      watches.push(watchForForcedQuorum(served));
       await lift.start(serve);
     },
     stop: async () => {
@@ -230,6 +219,16 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       votes.close();
     },
   };
+}
+
+function startNode(
+  parts: Pick<HandlerParts, 'config' | 'cluster' | 'copies' | 'links' | 'clock' | 'logger'> & {
+    addresses: HostAddresses;
+  },
+  tasks: BackgroundTasks,
+): readonly PeriodicTask[] {
+  for (const part of [parts.cluster, parts.copies, parts.addresses]) part.start();
+  return [tasks.description.start(), tasks.copyMaker.start(), watchHostReach(parts)];
 }
 
 /** The processes that have connections of their own to other hosts. */
@@ -266,10 +265,11 @@ function reportsOf({ host }: HostConfig, votes: HostRegister, cluster: ClusterSe
 
 type Administration = ReturnType<typeof openAdministration>;
 
-type AdministrationParts = Omit<HandlerParts, 'contexts' | 'tasks' | 'mailboxMoves' | 'copyMoves'> &
+type AdministrationParts = Omit<HandlerParts, 'contexts' | 'tasks' | 'mailboxMoves' | 'copyMoves' | 'formats'> &
   Pick<ReturnType<typeof openRegister>, 'network' | 'networks'>;
 
-function openAdministration(parts: AdministrationParts) {
+function openAdministration(given: AdministrationParts) {
+  const parts = { ...given, formats: ownSoftware };
   const { host } = parts.config;
   const contexts: CommandContexts = new CommandContexts({ ...parts, handlers: () => admin.handlers });
   const { forCommand: context, readRegister, changeRegister } = contexts;

@@ -1,3 +1,7 @@
+/**
+ * Draws a sequence from a seed while running it, and shrinks one that fails. Each step is drawn from the model as the
+ * steps before have left it, which a generator that runs ahead of the product could not do.
+ */
 import { checkAll } from './checks.ts';
 import { Dice, type Operation, type Step } from './dice.ts';
 import type { Model } from './model.ts';

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { test } from 'node:test';
 import { isTestFile, projectRoot, readSources, readTexts } from '../../scripts/source-tree.ts';
-import { skipWithout } from '../support/released-program.ts';
+import { LAST_RELEASE, skipWithout } from '../support/released-program.ts';
 import { importsOf, layerOf } from './layers.ts';
 
 interface Manifest {
@@ -61,11 +61,9 @@ test('dependencies: each one: has an exact version, its own licence and a reason
   }
 });
 
-/** The upgrade test builds this release with the packages of this tree. */
-const PREVIOUS_RELEASE = 'a8dbd245';
-
-test('dependencies: those of the previous release: are still installed', skipWithout(PREVIOUS_RELEASE), () => {
-  const text = execFileSync('git', ['show', `${PREVIOUS_RELEASE}:package.json`], {
+// The upgrade test builds that release with the packages of this tree.
+test('dependencies: those of the previous release: are still installed', skipWithout(LAST_RELEASE), () => {
+  const text = execFileSync('git', ['show', `${LAST_RELEASE}:package.json`], {
     cwd: projectRoot,
     encoding: 'utf8',
   });

@@ -30,9 +30,7 @@ import { CommandReader, type ReaderEvent } from './wire/command-reader.ts';
 import { tagged, untagged } from './wire/print.ts';
 import { type Command, ImapSyntaxError } from './wire/token.ts';
 
-type FullLink = SessionLink<ReportedResumeState>;
-/** A benchmark resumes no session, and omits the optional parts. */
-type Link = Pick<FullLink, 'send' | 'close'> & Partial<Pick<FullLink, 'onRest' | 'connectionId'>>;
+type Link = Pick<SessionLink<ReportedResumeState>, 'send' | 'close' | 'onRest' | 'connectionId'>;
 
 export interface ImapSessionOptions extends SessionContextOptions, Link {
   /** Shared by all sessions of the process, as `responseMemory` is. */
@@ -63,7 +61,7 @@ export class ImapSession {
     const { account, clock, limits = sessionLimits } = options;
     this.#link = options;
     this.#reader = new CommandReader(limits.command);
-    this.#continuity = new Continuity(account.store, options.connectionId ?? Buffer.alloc(16), this.#reader);
+    this.#continuity = new Continuity(account.store, options.connectionId, this.#reader);
     const evict = (): void => void this.bye('The message upload timed out');
     this.#upload = new Upload(options.uploads, { mailboxId: account.mailboxId, evict });
     this.#out = new Output({
@@ -159,7 +157,7 @@ export class ImapSession {
     const state = this.#isClosed ? undefined : this.#resumeState();
     if (state === undefined) return;
     this.#continuity.onSent(state);
-    this.#link.onRest?.(state);
+    this.#link.onRest(state);
   }
 
   /** Valid only between two commands, when the first one's output has been sent or is sent with this state. */

@@ -14,8 +14,8 @@ const test = {
   response: v.array(v.object({ destination: v.string(), error: v.nullable(v.string()) })),
 };
 
-export const testAlertMethod = defineMethod('test-alert', { ...test });
-export const testWitnessAlertMethod = defineMethod('test-witness-alert', { ...test });
+export const testAlertMethod = defineMethod('test-alert', test);
+export const testWitnessAlertMethod = defineMethod('test-witness-alert', test);
 
 /** A witness that reaches no node asks the other hosts whether they report that. */
 export const alertSenderMethod = defineMethod('alert-sender', {

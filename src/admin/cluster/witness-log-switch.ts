@@ -1,3 +1,4 @@
+/** `Set-Cluster -WitnessLog`: turns witness logs on or off, and says what that means for this cluster. */
 import { abbreviatedList } from '../../base/problem.ts';
 import { setKeepsWitnessLogs } from '../../cluster/register/failover/witness-log-changes.ts';
 import { gatherFacts } from '../cluster-facts.ts';

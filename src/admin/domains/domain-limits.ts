@@ -1,3 +1,4 @@
+/** The limits of a domain (settings/domain-limits.ts) as administrators set and read them. */
 import { setDomainLimits } from '../../cluster/register/configuration/description.ts';
 import { type DomainUse, totalUse } from '../../copy-api/recipients/domain-methods.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';

@@ -12,10 +12,6 @@ export async function relayDomains(context: AdminContext): Promise<readonly stri
   return (await context.register()).transport?.relayDomains ?? [];
 }
 
-export async function mustAllowType(_context: AdminContext, _domain: string, _type: DomainType): Promise<void> {
-  // Every type is allowed.
-}
-
 /** Problem('NoQuorum') */
 export async function setDomainType(context: AdminContext, domain: string, type: DomainType): Promise<void> {
   const [name, isRelay] = [canonicalDomain(domain), type === 'InternalRelay'];

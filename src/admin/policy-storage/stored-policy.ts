@@ -1,3 +1,7 @@
+/**
+ * Reads and changes parts of the mail policy (mail/policy/policy-part.ts). `domain` is a canonical accepted domain, or
+ * undefined for the organisation. An administrator of some domains reaches only the parts of those domains.
+ */
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { organisationOf } from '../../cluster/register/configuration/organisation.ts';

@@ -1,3 +1,4 @@
+/** Whose sender lists a command means. A user's are in her mailbox, and the others in the mail policy. */
 import { Problem } from '../../base/problem.ts';
 import { ruleMethods } from '../../copy-api/mailboxes/rule-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';

@@ -1,3 +1,4 @@
+/** Warns when a move or a conversion changes the age limits that apply to a mailbox, since they delete mail unasked. */
 import { isProblem } from '../../base/problem.ts';
 import { retentionMethods } from '../../copy-api/mailboxes/retention-methods.ts';
 import { type AgeLimits, ageLimitFor, ROOM_MAIL_AGE_LIMIT_MS } from '../../settings/mailbox-settings.ts';

@@ -1,3 +1,4 @@
+/** Sends a command's changes to one mailbox or group as a single request (copy-api/accounts/mailbox-change.ts). */
 import { type ChangeParts, changeMailbox } from '../../copy-api/accounts/mailbox-change.ts';
 import type { AdminContext } from '../context.ts';
 import { checkRename } from '../policy-storage/named-recipients.ts';

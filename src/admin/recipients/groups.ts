@@ -1,3 +1,4 @@
+/** Finds groups in the active copies, and formats them as rows. */
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { ResponseOf } from '../../base/wire/method.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';

@@ -1,3 +1,4 @@
+/** Lists an active copy's mailboxes by page or by name. */
 import type { ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';

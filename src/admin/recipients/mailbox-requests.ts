@@ -1,3 +1,4 @@
+/** Requests to an active copy about the names and forwarding of mailboxes, and about removed ones. */
 import type { ChangeParts } from '../../copy-api/accounts/mailbox-change.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import type { AdminContext } from '../context.ts';

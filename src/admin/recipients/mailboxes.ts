@@ -1,3 +1,4 @@
+/** Finds and changes mailboxes by requests to the active copies. */
 import { Problem } from '../../base/problem.ts';
 import type { ResponseOf } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/mailboxes/message-methods.ts';

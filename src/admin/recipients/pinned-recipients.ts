@@ -1,3 +1,8 @@
+/**
+ * A command finds a mailbox with one request and acts on it with further ones, which name it by address. The address
+ * may change hands in between. So the GUID that each address had at first is remembered until the command ends, and is
+ * sent with those requests.
+ */
 import type { Method } from '../../base/wire/method.ts';
 import { addressFieldOf, PINNED_METHODS, pinnedRequest } from '../../copy-api/accounts/mailbox-change.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';

@@ -1,3 +1,7 @@
+/**
+ * A storage group knows a member or forwarding target in another one by GUID and by its last known address
+ * (mail/transit/recipient-reference.ts). Commands show who that is now.
+ */
 import type { ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { referenceMethods } from '../../copy-api/recipients/reference-methods.ts';

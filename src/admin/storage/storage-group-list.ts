@@ -3,7 +3,6 @@
  */
 import { randomUUID } from 'node:crypto';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
-import type { RequestOf } from '../../base/wire/method.ts';
 import {
   addCopy,
   addStorageGroup,
@@ -21,15 +20,12 @@ import {
 } from '../../cluster/register/register-document.ts';
 import { spreadDescription } from '../cluster-nodes.ts';
 import type { AdminContext } from '../context.ts';
-import type { descriptionMethods } from '../host-methods.ts';
 import { hostNotFound, isCalled, type StorageGroup, sameName, storageGroupsOf } from '../objects.ts';
 import { spreadOrganisation } from '../organisation.ts';
 import { storageMethods } from '../storage-methods.ts';
 import { untilServed } from '../until-applied.ts';
 import { localFolders } from './local-copy.ts';
 import { mustKeepLocks } from './storage-locks.ts';
-
-export type StorageGroupList = RequestOf<typeof descriptionMethods.changeStorageGroups>;
 
 /** By host. */
 type Ports = Readonly<Record<string, number>>;

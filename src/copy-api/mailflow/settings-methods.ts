@@ -141,7 +141,4 @@ export const settingsMethods = {
     ...nodesOnly,
     request: v.strictObject({ ...versioned.entries, over: text(200) }),
   }),
-  /** For service/handlers/copy-sending-settings.ts. */
-  sendingSettings: defineMethod('sending-settings', { ...byNodes, response: stored }),
-  adoptSendingSettings: defineMethod('adopt-sending-settings', { ...byNodes, request: stored }),
 };

@@ -120,18 +120,6 @@ test('outgoing service: DKIM keys: their secret half goes to hubs alone, and sta
   assert.deepEqual(await ask(settingsMethods.dkimKeys.name, {}), []);
 });
 
-test('outgoing service: a new storage group gets the settings of another, secrets too; held queues are its own', async () => {
-  const { ask, store, take, send } = await world();
-  await ask(settingsMethods.setSendConnector.name, { name: 'Out', connector: CONNECTOR });
-  await ask(outgoingMethods.holdQueue.name, { domain: 'elsewhere.test', isHeld: true });
-  const settings = (await ask(settingsMethods.sendingSettings.name, {})) as { settings: object[] };
-  assert.equal(settings.settings.length, 1);
-  for (const { name } of store.outbox.settings.all()) await store.outbox.settings.set(name, null);
-  await ask(settingsMethods.adoptSendingSettings.name, settings);
-  await send(1, [BO]);
-  assert.equal((await take()).connectors[0]?.password, 'secret');
-});
-
 test('outgoing service: when senders get reports: 4 hours and 2 days, until it is set otherwise', async () => {
   const { ask } = await world();
   const hour = 3_600_000;

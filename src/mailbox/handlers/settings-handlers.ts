@@ -111,12 +111,4 @@ export const settingsHandlers: readonly CopyHandler[] = [
     const stored = settings.map(({ name, value }) => ({ name, value: Buffer.from(value) }));
     return outbox.settings.replace(stored, version, over);
   }),
-  committed(settingsMethods.sendingSettings, (store) => {
-    const shared = [CONNECTOR_SETTING, KEY, TIMES_SETTING, DIRECTORY_SETTING];
-    const own = store.outbox.settings.all().filter(({ name }) => shared.some((kind) => name.startsWith(kind)));
-    return { settings: own.map(({ name, value }) => ({ name, value: value.toString('utf8') })) };
-  }),
-  committed(settingsMethods.adoptSendingSettings, async (store, { settings }) => {
-    for (const { name, value } of settings) await store.outbox.settings.set(name, Buffer.from(value));
-  }),
 ];

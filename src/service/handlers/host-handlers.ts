@@ -15,7 +15,6 @@ import { ClusterWatch } from '../../admin/monitoring/cluster-watch.ts';
 import { DirectoryPlaces } from '../../admin/placement/directory-places.ts';
 import { openSessionsMethod } from '../../admin/recipients/access/session-methods.ts';
 import { lastLoginsMethod, recentLoginsMethod } from '../../admin/recipients/sign-in/login-methods.ts';
-import { transferMethods } from '../../admin/transfer-methods.ts';
 import { handler } from '../../base/wire/method.ts';
 import { cachedAmong } from '../../directory/recipient-cache.ts';
 import { checkEtcd } from '../../integrations/etcd/check-etcd.ts';
@@ -34,7 +33,6 @@ import { etcdWarnings } from '../register/etcd-warnings.ts';
 import { forcedQuorumHandlers } from '../register/forced-quorum.ts';
 import { trackingHandlers } from '../tracking/host-tracking.ts';
 import { archiveHandlers } from './archive-handlers.ts';
-import { copySendingSettings } from './copy-sending-settings.ts';
 import { handOffServer, handOffStorageGroup } from './hand-offs.ts';
 import type { HandlerParts } from './handler-parts.ts';
 import { storageHandlers } from './storage-handlers.ts';
@@ -103,7 +101,6 @@ function configHandlers(parts: HandlerParts): readonly RequestHandler[] {
     handler(descriptionMethods.addHost, (request) => hostList.add(request as AddHostRequest)),
     handler(descriptionMethods.removeHost, (request) => hostList.remove(request)),
     handler(descriptionMethods.changeNetworks, (change) => hostList.changeNetworks(change)),
-    handler(descriptionMethods.changeStorageGroups, (list) => hostList.changeStorageGroups(list)),
     handler(descriptionMethods.changeDomains, (change) => hostList.changeDomains(change)),
     handler(descriptionMethods.learnDescription, () => learnDescription(parts)),
     handler(descriptionMethods.learnHosts, () => learnHosts(parts)),
@@ -128,8 +125,5 @@ function mailboxHandlers(parts: HandlerParts): readonly RequestHandler[] {
       cachedAmong(await new FileDirectoryCache(hostFiles.recipients(dataFolder)).load(), storageGroup, addresses),
     ),
     handler(hostMethods.askDirectory, (request) => queryDirectory(request, clock)),
-    handler(transferMethods.copySendingSettings, (request) =>
-      copySendingSettings(contexts.forBackground(), clock, request),
-    ),
   ];
 }

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { isSameLocation, locationOf } from '../../cluster/placement/placement-changes.ts';
-import { describesCluster, networksToLearn, portsOf } from '../../cluster/register/configuration/description.ts';
+import { networksToLearn, portsOf } from '../../cluster/register/configuration/description.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { type HostConfig, parseWrittenConfig } from '../../platform/config/config.ts';
@@ -28,7 +28,6 @@ export function updatesOf(
   config: HostConfig,
   moved: readonly string[],
 ): readonly ConfigUpdate[] {
-  if (!describesCluster(document)) return [];
   return [
     ...domainUpdates(document, config),
     ...storageGroupUpdates(document, config, [config.host, ...moved]),

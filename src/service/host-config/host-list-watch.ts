@@ -13,7 +13,6 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { ResponseOf } from '../../base/wire/method.ts';
-import { describesCluster } from '../../cluster/register/configuration/description.ts';
 import { hostsToLearn, withPorts } from '../../cluster/register/configuration/known-hosts.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { isEvicted, type RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -92,7 +91,7 @@ export async function learnMailScope(learner: SyncParts): Promise<MailScope> {
   if (peeked === undefined) throw noQuorum(config);
   const { storageGroups, acceptedDomains = [] } = peeked.document;
   const scope = { storageGroups: Object.keys(storageGroups), acceptedDomains };
-  if (!covers(config, scope) && describesCluster(peeked.document)) await learnDescription(learner);
+  if (!covers(config, scope)) await learnDescription(learner);
   return scope;
 }
 

@@ -6,7 +6,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { DomainChange } from '../../admin/domains/accepted-domains.ts';
 import type { descriptionMethods } from '../../admin/host-methods.ts';
-import type { StorageGroupList } from '../../admin/storage/storage-group-list.ts';
 import { BoundedMutex } from '../../base/async/mutex.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
@@ -25,7 +24,6 @@ import {
   textWithKeys,
   textWithNetworks,
   textWithoutHost,
-  textWithStorageGroups,
 } from '../../platform/config/config-edit.ts';
 import { hostEntry } from '../../platform/config/config-lookups.ts';
 import { replaceFile, replaceFileOnPool } from '../../platform/disk/synced-files.ts';
@@ -134,11 +132,6 @@ export class HostList {
     if (change.what === 'enable-name' && change.host === this.#options.config.host)
       await requireLocalAddress(change.address);
     await this.#change(change.what, (text, path) => textWithNetworks(text, path, change));
-  }
-
-  /** Problem('ConfigInvalid' | 'ConfigNotWritten') */
-  changeStorageGroups(list: StorageGroupList): Promise<void> {
-    return this.#change('storage groups', (text, path) => textWithStorageGroups(text, path, list));
   }
 
   /** Problem('ConfigInvalid' | 'ConfigNotWritten') */

@@ -1,3 +1,7 @@
+/**
+ * Seals a restored register's secrets with the restored cluster's keys. It gets a new `secrets.key`, because the
+ * described one may have been stolen since. The archive's record may come from a later description, with other keys.
+ */
 import { mapAlertSecrets, mapSecrets } from '../../cluster/credentials/sealed-fields.ts';
 import { resealer } from '../../platform/config/sealed-setting.ts';
 import { newKey } from '../../platform/config/secrets-key.ts';

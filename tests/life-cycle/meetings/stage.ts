@@ -1,3 +1,4 @@
+/** The product with the mailboxes of the meeting model, and what the model remembers of the steps so far. */
 import type { DavClient } from '../../../src/dav/front/dav-client.ts';
 import { DEFAULT_CALENDAR } from '../../../src/mail/collection-names.ts';
 import { withOldServer } from '../start-meetings.ts';

@@ -1,3 +1,4 @@
+/** Move-Mailbox changes nothing but the storage group. It needs -Force to separate users who share folders. */
 import { moveMethods } from '../../../src/copy-api/mailboxes/move-methods.ts';
 import { sendToAll } from '../checks.ts';
 import type { Dice, Operation } from '../dice.ts';

@@ -1,3 +1,4 @@
+/** Send on Behalf, and the copies of a delegate's mail in the Sent folder of its author. */
 import { subjectOf } from '../checks.ts';
 import type { Operation } from '../dice.ts';
 import { holds, type Model, manages, type Recipient } from '../model.ts';

@@ -1,3 +1,4 @@
+/** A JMAP upload stays with its mailbox until it expires, and never passes to the next owner of an address. */
 import { TEMPORARY } from '../../../src/store/limits.ts';
 import type { Recipient } from '../model.ts';
 import { Mismatch, type Scene } from '../scene.ts';

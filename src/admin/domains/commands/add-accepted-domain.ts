@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
 import { domainType } from '../../mailflow/mailflow-parameters.ts';
-import { mustAllowType, setDomainType } from '../../mailflow/relay-domains.ts';
+import { setDomainType } from '../../mailflow/relay-domains.ts';
 import { changeDomains, describedDomains, domainRefused } from '../accepted-domains.ts';
 import { acceptedDomain } from '../domain-parameters.ts';
 
@@ -22,7 +22,6 @@ export const addAcceptedDomain = declareCommand({
     const domain = written.replace(/\.$/, '');
     if (context.acceptedDomains.length >= adminLimits.acceptedDomains)
       throw domainRefused(domain, 'accept', `the limit of ${adminLimits.acceptedDomains} domains is reached`);
-    if (type !== undefined) await mustAllowType(context, domain, type);
     // Do this even if this host already has the domain: an earlier command may have been interrupted.
     await changeDomains(context, await describedDomains(context), { what: 'add', domain });
     if (type !== undefined) await setDomainType(context, domain, type);

@@ -5,7 +5,7 @@ import { Problem } from '../../../base/problem.ts';
 import { MAX_CUSTOMER_LENGTH } from '../../../cluster/limits.ts';
 import { declareCommand } from '../../command.ts';
 import { domainType } from '../../mailflow/mailflow-parameters.ts';
-import { mustAllowType, setDomainType } from '../../mailflow/relay-domains.ts';
+import { setDomainType } from '../../mailflow/relay-domains.ts';
 import { lineOfText } from '../../parameters/schemas.ts';
 import { givenSettings, settingParameters } from '../../parameters/setting-parameters.ts';
 import { domainRefused, knownDomain } from '../accepted-domains.ts';
@@ -62,7 +62,6 @@ export const setAcceptedDomain = declareCommand({
       );
     const domain = knownDomain(context, wanted);
     if (domain === undefined) throw domainRefused(wanted, 'change', 'it is not accepted. Add-AcceptedDomain adds it');
-    if (type !== undefined) await mustAllowType(context, domain, type);
     if (customer !== undefined) await changeCustomer(context, domain, customer);
     if (hasLimits) await changeLimits(context, domain, limits);
     if (type !== undefined) await setDomainType(context, domain, type);

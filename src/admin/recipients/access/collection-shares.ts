@@ -1,3 +1,7 @@
+/**
+ * Exchange's folder permissions, for calendars and address books. The commands send a user's requests (dav/protocol.ts)
+ * in the name of the mailbox's owner, so the same rules apply as in the webmail.
+ */
 import { Problem } from '../../../base/problem.ts';
 import { davMethods, SHARE_LEVELS, type Share, type Target } from '../../../dav/protocol.ts';
 import { collectionPath } from '../../../mail/collection-names.ts';

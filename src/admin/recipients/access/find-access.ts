@@ -1,3 +1,4 @@
+/** Collects the ways into and out of a mailbox from storage groups and front ends. Unreachable ones are reported. */
 import { type AccessEntry, reviewMethods } from '../../../copy-api/accounts/review-methods.ts';
 import { canonicalDomain } from '../../../mail/address.ts';
 import { isInDomains } from '../../../mail/domains.ts';

@@ -1,3 +1,4 @@
+/** The rights to open and send that a user has as a member of groups. */
 import type { AccessEntry } from '../../../copy-api/accounts/review-methods.ts';
 import { referenceMethods, walkMemberships } from '../../../copy-api/recipients/reference-methods.ts';
 import type { AdminContext } from '../../context.ts';

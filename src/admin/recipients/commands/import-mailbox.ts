@@ -253,7 +253,7 @@ async function runImport(
   }
   return {
     Identity: address,
-    InSource: inSource ?? imported + alreadyThere + leftOut,
+    InSource: inSource,
     Imported: imported,
     AlreadyThere: alreadyThere,
     NotTaken: leftOut,

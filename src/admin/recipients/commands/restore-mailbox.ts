@@ -95,13 +95,12 @@ export const restoreMailbox = declareCommand({
     const host = await (wantsNode
       ? anyNode(context, `Cannot restore ${identity}`)
       : hostNamed(context, parameters.Server));
-    const {
-      restored,
-      alreadyThere,
-      inBackup,
-      lsn,
-      sourceGuid = guid,
-    } = await context.askHost(host, transferMethods.restoreMailbox, order, (line) => context.reportProgress(line));
+    const { restored, alreadyThere, inBackup, lsn, sourceGuid } = await context.askHost(
+      host,
+      transferMethods.restoreMailbox,
+      order,
+      (line) => context.reportProgress(line),
+    );
     if (sourceGuid !== guid) await warnOfErasure(context, sourceGuid, address);
     return [
       {

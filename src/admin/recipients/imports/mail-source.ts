@@ -1,3 +1,4 @@
+/** Parses the source of Import-Mailbox: a path on a host, or the address of an IMAP server. */
 import { Problem } from '../../../base/problem.ts';
 import type { RequestOf } from '../../../base/wire/method.ts';
 import { DEFAULT_UIDL_FORMAT, parseUidlFormat } from '../../../mail/uidl-format.ts';

@@ -1,3 +1,4 @@
+/** Reads the X.500 names of Exchange's recipients, with their mail addresses, from an exported list. */
 import { Problem } from '../../../base/problem.ts';
 import { parseAddress } from '../../../mail/address.ts';
 import { readTable, refuseList } from '../user-lists/csv-table.ts';

@@ -1,3 +1,4 @@
+/** What the removal of a mailbox does about the meetings that its owner has organised, and about a room's bookings. */
 import { isProblem, temporaryProblem } from '../../../base/problem.ts';
 import { davMethods } from '../../../dav/protocol.ts';
 import type { AdminContext } from '../../context.ts';

@@ -1,3 +1,4 @@
+/** Shows a user's app passwords, each of which belongs to one device. */
 import type { ResponseOf } from '../../../base/wire/method.ts';
 import { accessMethods } from '../../../copy-api/accounts/access-methods.ts';
 import type { Column, Row } from '../../command.ts';

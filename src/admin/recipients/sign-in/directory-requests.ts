@@ -1,3 +1,4 @@
+/** Reads the settings of the LDAP directory, and has a host query it. */
 import type { ResponseOf } from '../../../base/wire/method.ts';
 import { type DirectorySettings, settingsMethods } from '../../../copy-api/mailflow/settings-methods.ts';
 import type { AdminContext } from '../../context.ts';

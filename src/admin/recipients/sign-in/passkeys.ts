@@ -1,3 +1,4 @@
+/** Shows the passkeys with which a user logs in to the self-service page. */
 import type { ResponseOf } from '../../../base/wire/method.ts';
 import { accessMethods } from '../../../copy-api/accounts/access-methods.ts';
 import type { AdminContext } from '../../context.ts';

@@ -1,3 +1,4 @@
+/** What New-Mailbox does about the passwords of a list, other than storing those of new mailboxes. */
 import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
 import { passwordLength } from '../../../settings/account-policy.ts';

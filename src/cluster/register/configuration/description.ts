@@ -3,21 +3,15 @@
  * settings. A host's file caches this for its start, and supplies what the register does not have yet.
  */
 
-import { neededLevel } from '../../../base/format-levels.ts';
 import type { DomainLimits } from '../../../settings/domain-limits.ts';
 import { hostOf } from '../../copy-name.ts';
 import { MAX_ACCEPTED_DOMAINS_BYTES } from '../../limits.ts';
 import type { ClusterNetwork } from '../../networks/cluster-network.ts';
 import type { NetworkChange } from '../../networks/network-changes.ts';
-import { formatLevelOf } from '../format-level.ts';
 import { member, type RegisterDocument } from '../register-document.ts';
 
 type Changed = RegisterDocument | undefined;
 type Ports = Readonly<Record<string, number>>;
-
-export function describesCluster(document: RegisterDocument): boolean {
-  return formatLevelOf(document) >= neededLevel.description;
-}
 
 export function domainsFit(domains: readonly string[]): boolean {
   return Buffer.byteLength(JSON.stringify(domains)) <= MAX_ACCEPTED_DOMAINS_BYTES;
