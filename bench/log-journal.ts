@@ -1,3 +1,4 @@
+/** A store's journal on a single log without other copies: a record is committed once it is durable here. */
 import type { TransactionLog } from '../src/log/transaction-log.ts';
 import type { Journal } from '../src/store/database/journal.ts';
 

@@ -1,3 +1,10 @@
+/**
+ * Decides the thread ids of a mailbox's messages. A message names its thread itself (mail/message/identity.ts), but
+ * some programs leave the first message out of References. Such a reply gets a link to the thread of the others.
+ *
+ * Readers do this work before they show a thread id, as for the email index. They first learn the ids of all new
+ * messages, because a parent may be in a later folder, and then decide. See docs/internals/design/log-and-database.md.
+ */
 import { isProblem } from '../../base/problem.ts';
 import { isMailFolder } from '../../mail/collection-names.ts';
 import { conversationKeys } from '../../mail/message/identity.ts';

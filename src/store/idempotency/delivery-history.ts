@@ -1,3 +1,10 @@
+/**
+ * Remembers when a delivery was accepted and which mailboxes have it, so that planning does not deliver it twice. The
+ * rule compares two acceptance times and reads no clock, so a copy that replays a year later decides the same.
+ *
+ * Those times come from the hubs. A hub whose clock is ahead would expire all ids with its first message, so an id must
+ * also be old by counted time (passed-time.ts).
+ */
 import type { Tally } from '../database/database.ts';
 import type { Fact } from '../facts.ts';
 import type { PlanContext } from '../plan-context.ts';

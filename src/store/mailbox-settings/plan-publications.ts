@@ -1,3 +1,7 @@
+/**
+ * Plans the changes to a mailbox's published calendars. They are one of its settings, so they move with the mailbox,
+ * and neither a restore nor the recovery of a deleted calendar brings one back.
+ */
 import { Problem } from '../../base/problem.ts';
 import type { Publication } from '../../settings/mailbox-settings.ts';
 import type { FactOf } from '../facts.ts';

@@ -1,3 +1,4 @@
+/** Plans a change of a user's sender lists. They are one of the mailbox's settings, so they move with it. */
 import { Problem } from '../../base/problem.ts';
 import { MAX_USER_LIST_ENTRIES } from '../../mail/limits.ts';
 import { editLists, kindOfEntry, type ListEdit, parseEntry, senderListsPart } from '../../mail/policy/sender-lists.ts';

@@ -1,3 +1,7 @@
+/**
+ * Appends a session's messages to a folder, once for each command (append-facts.ts). A replaced message is removed by
+ * the last record. A log that ends within the change has both messages, and the replayed command does the rest.
+ */
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { ChangePort, Plan } from '../change-port.ts';
 import type { Fact } from '../facts.ts';

@@ -1,3 +1,10 @@
+/**
+ * The id and the thread of each message (mail/message/identity.ts), stored in a table so that listing them reads no
+ * mail. A background task fills the table in batches, for old and new mail alike, so no delivery waits for it. Each
+ * batch is one record, so copies stay equal and an interrupted batch does no harm.
+ *
+ * Readers do not wait either: an identity that is not stored yet is computed on request, with the same result.
+ */
 import { isProblem } from '../../base/problem.ts';
 import { identityOf, type MessageIdentity } from '../../mail/message/identity.ts';
 import { bodyNotFound } from '../bodies/contents.ts';

@@ -1,3 +1,4 @@
+/** Plans appends, removals and copies as facts. It runs on the active copy, in the same step that applies them. */
 import { Problem } from '../../base/problem.ts';
 import { ALL_FLAGS } from '../../mail/flags.ts';
 import { encodeStructure } from '../../mail/message/structure/structure-codec.ts';

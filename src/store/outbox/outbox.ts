@@ -1,3 +1,8 @@
+/**
+ * Holds outgoing mail until every recipient has it or the sender has been notified. Like all mail it is replicated
+ * before it is acknowledged, and survives failovers. The outbox is a folder without a mailbox, so packs, checks,
+ * repair, seeding and backups cover it too. Each message's state is a separate row (outgoing-rows.ts).
+ */
 import type { Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
 import { decodeOutgoing, encodeOutgoing } from '../../mail/transit/outgoing/outgoing.ts';
 import type { OutgoingMessage } from '../../mail/transit/outgoing/outgoing-message.ts';

@@ -1,3 +1,7 @@
+/**
+ * Both ends of the references between storage groups (mail/transit/recipient-reference.ts): what a GUID means here, and
+ * which recipients elsewhere the mailboxes and groups of this storage group have.
+ */
 import { addressIn, awaitsMigration } from '../../mail/transit/recipient-reference.ts';
 import type { ChangePort } from '../change-port.ts';
 import { idFor, NO_RECIPIENTS } from '../delivery/further-recipients.ts';

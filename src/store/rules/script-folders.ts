@@ -1,3 +1,7 @@
+/**
+ * The folders that a mailbox's scripts can file into: its own, and shared ones under the names that LIST gives them.
+ * The rights are those that an IMAP session of the mailbox has at the time of the delivery.
+ */
 import { areSeparated } from '../../mail/customers.ts';
 import { isOthers, normaliseMailboxName, parentNames, printFolderId } from '../../mail/mailbox-name.ts';
 import type { MailSite } from '../../mail/transit/site.ts';

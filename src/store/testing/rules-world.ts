@@ -1,3 +1,4 @@
+/** A storage group whose users have Sieve scripts, and helpers to inspect it. */
 import { SeededRandom } from '../../base/random.ts';
 import { flagNames } from '../../mail/flags.ts';
 import { parseMessage } from '../../mail/message/mime.ts';

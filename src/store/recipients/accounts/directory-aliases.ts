@@ -1,3 +1,8 @@
+/**
+ * The addresses that the user directory gives to a mailbox, as front ends last reported them. They say who the owner is
+ * in meetings, identities and commands, but reserve no address and route no mail. They are one of the mailbox's
+ * settings, so they move with it.
+ */
 import { canonicalAddress } from '../../../mail/address.ts';
 import type { ChangePort } from '../../change-port.ts';
 import type { Mailbox } from '../../mail-types.ts';
