@@ -12,6 +12,7 @@ import { SeededRandom } from '../base/random.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
 import { closedName, LOG_HEADER_BYTES } from '../log/log-file.ts';
 import { MemoryDisk } from '../log/testing/memory-disk.ts';
+import { MIGRATIONS } from '../store/database/migrations.ts';
 import { MemoryPacks } from '../store/testing/memory-packs.ts';
 import { CopyFiles } from './copy-files.ts';
 import { CopyHosts } from './copy-hosts.ts';
@@ -304,7 +305,7 @@ test('copy files: no log and no database yet: an epoch starts with every kind of
     const copies = new CopyHosts('node1', grant);
     const options = { host: 'node1', incarnation: 1, clock, copies, storage: { disk } };
     await enterEpoch(files, grant, options as unknown as CopyOptions);
-    assert.equal(formatLsn(files.appliedLsn), '2:1', JSON.stringify(marks));
+    assert.equal(formatLsn(files.appliedLsn), `2:${1 + MIGRATIONS.length}`, JSON.stringify(marks));
     await files.close();
   }
 });

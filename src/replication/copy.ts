@@ -434,7 +434,7 @@ export class Copy implements CopyControl {
     if (grant.copies.length > 1 && !this.#files.isComplete) throw this.#cannotActivate(grant, 'its log is incomplete');
     const begun = await enterEpoch(this.#files, grant, this.#options);
     this.history.activated(grant);
-    await this.#role.start(grant, begun, () => {
+    this.#role.start(grant, begun, () => {
       this.#state = 'active';
     });
   }

@@ -6,7 +6,6 @@
 
 import { present as mustBe } from '../base/assert.ts';
 import { type Clock, sleep } from '../base/clock.ts';
-import { HIGHEST_LEVEL } from '../base/format-levels.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { type CollectionName, isMailFolder } from '../mail/collection-names.ts';
@@ -25,7 +24,6 @@ import type { Checkpoint } from './commit.ts';
 import { MailboxData } from './data/mailbox-data.ts';
 import type { Database } from './database/database.ts';
 import type { Journal } from './database/journal.ts';
-import { planMigrations } from './database/migrations.ts';
 import { Deliverer } from './delivery/deliver.ts';
 import type { DeliveryOptions } from './delivery/delivery-options.ts';
 import { PlainMailboxes } from './delivery/plain-mailboxes.ts';
@@ -238,12 +236,6 @@ export class StorageGroup implements MailStore {
   /** Resolves when the database commit in progress, if any, has ended. */
   databaseWritten(): Promise<void> {
     return this.#recorder.databaseWritten();
-  }
-
-  /** Logs the migrations that the schema lacks, for a test that mounts without an activation. */
-  async migrate(): Promise<void> {
-    const missing = () => planMigrations(this.#database.schemaVersion, HIGHEST_LEVEL);
-    if (missing().length > 0) await this.#recorder.change(() => this.#recorder.record(missing()));
   }
 
   /** Runs short maintenance work, which changes no content, between two changes. */

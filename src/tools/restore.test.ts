@@ -5,7 +5,6 @@ import { test } from 'node:test';
 import { runToEnd } from '../base/async/turns.ts';
 import { decodeCheckedJson } from '../base/checked-json.ts';
 import { sleep } from '../base/clock.ts';
-import { neededLevel } from '../base/format-levels.ts';
 import { silentLogger } from '../base/logger.ts';
 import { formatLsn } from '../base/lsn.ts';
 import { isProblem } from '../base/problem.ts';
@@ -292,9 +291,7 @@ test('restore: one mailbox: a Maildir with its folders, flags, keywords and byte
 
 test('restore: a mailbox with contacts: their current versions are in a .vcf file, and in no mail folder', async (context) => {
   const world = new LoneCopy(context);
-  world.formatLevel = neededLevel.calendars;
   await world.start();
-  await world.store.migrate();
   const { collections } = world.store;
   const { folder } = await collections.create(1, { kind: 'addressBook', name: 'a1' }, { displayName: 'Club' });
   const index = runToEnd(collections.index(folder));

@@ -203,7 +203,7 @@ test("network share: a second copy there: refused, for it is another machine's d
     const { demoSpecification } = await import(${source('tools/demo/specification.ts')});
     const [config] = configurationsOf(${JSON.stringify(root)}, demoSpecification(13_000, { mode: 'sync' }), '');
     const order = { storageGroup: 'First', copy: 'mbx01-node1:local', folder: ${JSON.stringify(join(here, name))} };
-    const place = (more) => prepareCopyLocation(config, ${JSON.stringify(root)}, { ...order, ...more }, 1);
+    const place = (more) => prepareCopyLocation(config, ${JSON.stringify(root)}, { ...order, ...more });
     const refused = await place({}).then(() => 'made', (error) => error.message);
     const shared = await place({ sharedToken: 'one' });
     console.log(JSON.stringify([refused, shared.folder]));`);

@@ -327,7 +327,7 @@ test('M7: an APPEND is said again to a copy that was superseded and does not kno
     await stage.servesOn(passive, 8_000);
     const bytes = Buffer.from('Subject: once\r\n\r\nonly\r\n');
     const message = { bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: 0 };
-    const once = { id: Buffer.alloc(COMMAND_ID_BYTES), saidSinceLsn: store.commandsRecordedAt ?? 0 };
+    const once = { id: Buffer.alloc(COMMAND_ID_BYTES), saidSinceLsn: store.commandsRecordedAt };
     const { appliedLsn } = present(active.database, 'It is open');
     const refused = assert.rejects(store.append(inbox.id, [message], once), { code: 'NotActive' });
     await stage.sleep(15_000);

@@ -383,9 +383,13 @@ test('sync-strict: a delivery that reached one disk before a restart is not conf
   await scenario(
     async (stage) => {
       const { a, keeper } = await degrade(stage);
-      keeper.losePower();
+      // The copy admits the delivery only while it has not noticed the keeper's failure.
+      stage.cut(keeper.name, a.name);
       const delivery = stage.startDelivery();
-      await stage.sleep(500);
+      await stage.sleep(100);
+      keeper.losePower();
+      stage.heal();
+      await stage.sleep(400);
       a.kill();
       a.start();
       await stage.servesOn(a, 20_000);

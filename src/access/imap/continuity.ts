@@ -65,7 +65,7 @@ export class Continuity {
     const folder = selected?.resumeState();
     if (selected !== undefined && folder === undefined) return undefined;
     // Commands that are still to be replayed may have been executed at any time since the earlier state's LSN.
-    const lsn = this.hasMoreToReplay ? this.#before.lsn : (this.#store.commandsRecordedAt ?? 0);
+    const lsn = this.hasMoreToReplay ? this.#before.lsn : this.#store.commandsRecordedAt;
     return {
       ...enabled,
       idleTag: idleTag ?? null,

@@ -12,7 +12,6 @@ const ANNA = 'anna@own.test';
 
 test('Get-Message: mail of a locked account: shows why it is held, also when the account is in another storage group', async () => {
   const { first, second, hoster, customer } = hostingWorld();
-  await first.migrate();
   const { mailbox } = await makeMailbox(first, ANNA);
   const received = `from pc ([192.0.2.1], logged in as ${ANNA}) by hub1`;
   for (const [index, submitter] of [mailbox.guid, 'f'.repeat(32)].entries()) {
@@ -24,7 +23,6 @@ test('Get-Message: mail of a locked account: shows why it is held, also when the
   await first.recipients.setLocked(mailbox.id, true);
   assert.equal((await reasons())[0], holdTexts.locked);
   // The target of a move must have a longer log than the source.
-  await second.migrate();
   for (const name of 'abcd') await makeMailbox(second, `${name}@own.test`);
   const id = await moveMailbox(mailbox.guid, first, second);
   assert.equal((await reasons(customer))[0], holdTexts.locked);
@@ -37,7 +35,6 @@ test('Get-Message: mail of a locked account: shows why it is held, also when the
 
 test("held mail: a customer's help desk: can remove what her user sent without a sender, or redirected", async () => {
   const { first, as, hoster } = hostingWorld();
-  await first.migrate();
   await first.outbox.settings.set('connector/out', Buffer.from(JSON.stringify(CONNECTOR)));
   for (const [index, address] of [ANNA, 'max@rival.test', 'cy@rival.test'].entries()) {
     const { mailbox } = await makeMailbox(first, address);
@@ -64,7 +61,6 @@ test("held mail: a customer's help desk: can remove what her user sent without a
 
 test("Remove-Message -Sender: a customer: removes her users' mail of that sender, and nobody else's", async () => {
   const { first, customer, hoster } = hostingWorld();
-  await first.migrate();
   const queue = (id: number, login: string, sender: string) => {
     const trace = `from pc ([192.0.2.1], logged in as ${login}) by hub1`;
     return first.outbox.accept(newDelivery(id, ['x@far.test'], { trace, sender }));

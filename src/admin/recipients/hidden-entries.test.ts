@@ -6,8 +6,7 @@ import { hostingWorld } from '../testing/hosting-world.ts';
 const HIDDEN = 'HiddenFromAddressListsEnabled';
 
 test("hidden entries: a domain administrator hides a user and a group: only the own, with the group's senders", async () => {
-  const { first, second, hoster, customer } = hostingWorld();
-  for (const store of [first, second]) await store.migrate();
+  const { hoster, customer } = hostingWorld();
   for (const Identity of ['anna@own.test', 'max@rival.test'])
     await hoster('New-Mailbox', { Identity, Password: 'secret', StorageGroup: GROUP });
   await hoster('New-DistributionGroup', { Identity: 'team@own.test', StorageGroup: GROUP });

@@ -17,7 +17,6 @@ function inboxOf(store: StorageGroup): readonly string[] {
 async function story() {
   const world = hostingWorld();
   const { first, second } = world;
-  for (const store of [first, second]) await store.migrate();
   const make = (store: StorageGroup, address: string) =>
     store.createMailbox({ address, displayName: '', credential: null });
   const [anna] = [await make(first, ANNA), await make(first, BO), await make(second, CARA)];

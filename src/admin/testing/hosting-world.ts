@@ -4,7 +4,6 @@ import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { encodeBody } from '../../base/wire/method.ts';
 import { davMethods } from '../../dav/protocol.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
-import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld } from '../../store/testing/store-world.ts';
 import type { Permission } from '../permissions.ts';
 import { execute } from '../registry.ts';
@@ -17,7 +16,7 @@ export function hostingWorld(formatLevel = HIGHEST_LEVEL) {
   cluster.described = { acceptedDomains: cluster.acceptedDomains };
   cluster.others = { Second: cluster.group };
   cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
-  const [first, second] = [1, 2].map((seed) => makeWorld({ seed, journal: new MemoryJournal({ formatLevel }) }).store);
+  const [first, second] = [1, 2].map((seed) => makeWorld({ seed }).store);
   const stores = { first: present(first, 'the first'), second: present(second, 'the second') };
   const handlers = { first: handlersOver(stores.first), second: handlersOver(stores.second) };
   cluster.answerCopy = async (group, method, body) => {

@@ -31,7 +31,7 @@ const ACCENTS = new RegExp(`[${ACCENT_BLOCKS.join('')}]`, 'g');
  * replacement. They are written as escapes, because they look alike and reverse the line's direction. Letters with
  * hamza or madda are decomposed earlier.
  */
-export const ARABIC_VARIANTS: ReadonlyMap<string, string> = new Map([
+const ARABIC_VARIANTS: ReadonlyMap<string, string> = new Map([
   ...variantsOf('\u064a', '\u0649\u06cc\u06d2'), // yeh: alef maksura, Farsi yeh, yeh barree
   ...variantsOf('\u0643', '\u06a9\u06aa'), // kaf: keheh, swash kaf
   ...variantsOf('\u0647', '\u0629\u06be\u06c1\u06c3\u06d5'), // heh: teh marbuta, doachashmee, both goal forms, ae

@@ -69,7 +69,7 @@ export const mailHandlers: readonly CopyHandler[] = [
   committed(mailMethods.aliasedMailboxes, ({ recipients: { directoryAliases } }, { afterId }) =>
     directoryAliases
       .after(afterId, directoryLimits.usersAtOnce)
-      .map(({ id, address }) => ({ id, address, aliases: directoryAliases.of(id) ?? [] })),
+      .map(({ id, address }) => ({ id, address, aliases: directoryAliases.of(id) })),
   ),
   committed(mailMethods.changeIdentity, async (store, { change, address, identity, room }) => {
     const { identities } = store.recipients;

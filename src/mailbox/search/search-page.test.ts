@@ -72,7 +72,7 @@ test('search page: a slow index: its answer serves the whole page, and only newe
   const [found, none] = [Uint32Array.of(2), Uint32Array.of()];
   t.mock.method(store, 'searchTexts', async () => {
     clock.nowMs += 2 * searchLimits.pageMs;
-    return { uidNext: 3, indexedLsn: 0, answers: [{ found, open: none, unlikely: none }] };
+    return { uidNext: 3, indexedLsn: 0, answers: [{ found, open: none }] };
   });
   const reads = t.mock.method(store.stored, 'body');
   assert.deepEqual(await find(), { uids: [2, 3], unreadable: 0 });

@@ -5,8 +5,6 @@ import type { OutgoingMessage } from '../../mail/transit/outgoing/outgoing-messa
 import type { Outbox, OutgoingContents } from '../../store/outbox/outbox.ts';
 
 export class MemoryOutbox implements Outbox {
-  readonly formatLevel = 7;
-  isOpen = true;
   lastId = 0;
   readonly #messages = new Map<number, { readonly delivery: Delivery; state: OutgoingMessage }>();
   readonly #settings = new Map<string, Buffer>();

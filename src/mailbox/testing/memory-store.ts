@@ -79,7 +79,6 @@ export class MemoryStore implements CopyStore {
       hasPasswordWithout: (part) => this.#mailboxes.some(({ credential }) => credential?.includes(part) === false),
     },
     identities: {
-      isKept: () => false,
       addressOf: () => undefined,
       holderOf: () => undefined,
       unbound: async () => [],
@@ -88,10 +87,9 @@ export class MemoryStore implements CopyStore {
       release: async () => undefined,
       rename: async () => undefined,
     },
-    directoryAliases: { of: () => undefined, ownersOf: () => [], after: () => [], set: async () => undefined },
+    directoryAliases: { of: () => [], ownersOf: () => [], after: () => [], set: async () => undefined },
     signIn: noSignIn,
     access: {
-      isKept: () => false,
       isShared: () => false,
       createShared: () => Promise.reject(noFolders()),
       setShared: async () => undefined,

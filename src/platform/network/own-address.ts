@@ -1,4 +1,4 @@
-/** Checks that this machine can use an address or port, before other hosts are configured with it. */
+/** Checks that this machine can use an address, before other hosts are configured with it. */
 import { createServer } from 'node:net';
 import { messageOf, Problem } from '../../base/problem.ts';
 
@@ -8,14 +8,6 @@ export function requireLocalAddress(address: string): Promise<void> {
     const server = createServer();
     server.once('error', (error) => reject(notHere(address, error)));
     server.listen(0, address, () => server.close(() => resolve()));
-  });
-}
-
-export function isPortFree(address: string, port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen({ host: address, port, exclusive: true }, () => server.close(() => resolve(true)));
   });
 }
 

@@ -41,7 +41,6 @@ export async function prepareCopyLocation(
   config: HostConfig,
   dataFolder: string,
   order: CopyLocationRequest,
-  _formatLevel?: number,
 ): Promise<CopyLocation> {
   const { folder: wanted, others = [], storageGroup, sharedToken, inUse } = order;
   const usual = hostFiles.copy(dataFolder, storageGroup);

@@ -9,7 +9,6 @@
  *             of the other copies
  */
 
-import { makeLsn } from '../../base/lsn.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import { type LeaseHolder, readClock } from '../../cluster/lease.ts';
@@ -69,6 +68,8 @@ export class ActiveCopy implements Journal {
   readonly epoch: number;
   readonly #options: ActiveCopyOptions;
   readonly #log: TransactionLog;
+  /** The last of the records that the activation has written (epoch-start.ts). */
+  readonly #activatedLsn: number;
   readonly #commit: CommitPoint;
   readonly #commitTimes: CommitTimes;
   readonly #recent: RecentItems;
@@ -88,6 +89,7 @@ export class ActiveCopy implements Journal {
     this.#options = options;
     this.epoch = options.epoch;
     this.#log = options.log;
+    this.#activatedLsn = options.log.endLsn;
     this.#holds = new LogHolds(options.clock);
     // If this copy is alone in the set, all that it and the keeper have is committed. Other copies must confirm it.
     const keptLsn = options.witnessWriter?.end.lastLsn ?? Number.POSITIVE_INFINITY;
@@ -150,13 +152,13 @@ export class ActiveCopy implements Journal {
 
   /**
    * The number of committed records of this epoch that no other machine has confirmed, and that the loss of this one
-   * would lose. Null if no other machine has a copy. The first record of an epoch is no change and does not count.
+   * would lose. Null if no other machine has a copy. The records of the activation are no changes and do not count.
    */
   get exposedChanges(): number | null {
     const { elsewhere } = this.#options.copies;
     if (elsewhere.length === 0) return null;
     const heldLsns = [this.#commit.countedKeeperLsn, ...elsewhere.map((copy) => this.#commit.durableAt(copy))];
-    const held = Math.max(makeLsn(this.epoch, 1), ...heldLsns);
+    const held = Math.max(this.#activatedLsn, ...heldLsns);
     return Math.max(0, this.#commit.committed - held);
   }
 

@@ -50,7 +50,7 @@ export class ActiveRole {
   }
 
   /** The log must be in the granted epoch already. `onActive` runs just before the storage group is mounted. */
-  start(grant: ActivationGrant, { witnessWriter, ...gap }: BegunEpoch, onActive: () => void): Promise<void> {
+  start(grant: ActivationGrant, { witnessWriter, ...gap }: BegunEpoch, onActive: () => void): void {
     const { files } = this.#parts;
     const active = new ActiveCopy({
       ...this.#options,
@@ -75,7 +75,6 @@ export class ActiveRole {
     this.early.passOn((channel, hello) => active.subscribe(channel, hello));
     this.#options.onServing(this.serving);
     catchUp(store, this.#options.onFatal);
-    return Promise.resolve();
   }
 
   witnessChanged(epoch: number, terms: WitnessTerms | undefined): void {

@@ -13,8 +13,6 @@ export interface ArchiveSetup {
   /** Stages a seed from the archive (`gatherFromArchive`). If absent, this copy is not seeded from the archive. */
   readonly gather?: (seed: SeedFromArchive) => Promise<void>;
   readonly keepMs: number;
-  /** Not read. */
-  readonly formatLevel?: () => number;
   /**
    * Restores the storage group from the archive and compares it with this copy. Resolves with the record at which they
    * are equal. Problem('DrillFailed') if the archive is at fault. Absent: this copy makes no drills.

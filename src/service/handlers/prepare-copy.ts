@@ -1,9 +1,8 @@
-/** Prepares the folder of a new copy on this host, and a port if the cluster's format level needs one. */
+/** Prepares the folder of a new copy on this host. */
 import { existsSync, readdirSync, renameSync } from 'node:fs';
 import { pollUntil } from '../../base/async/poll.ts';
 import type { Clock } from '../../base/clock.ts';
 import { temporaryProblem } from '../../base/problem.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
@@ -29,7 +28,7 @@ const END_OF_COPY = { limitMs: 5_000, pauseMs: 100 };
 export async function prepareCopy(parts: Parts, request: CopyLocationRequest): Promise<CopyLocation> {
   const document = await parts.readRegister();
   if (member(document.storageGroups, request.storageGroup) === undefined) await setAside(parts, request.storageGroup);
-  return await prepareCopyLocation(parts.config, parts.dataFolder, request, formatLevelOf(document));
+  return await prepareCopyLocation(parts.config, parts.dataFolder, request);
 }
 
 /** A removed storage group leaves its files. A new one of the same name would open them, with their old mailboxes. */

@@ -137,7 +137,7 @@ class Organisation {
 
   #open(name: string, image?: Uint8Array): World {
     this.#epoch += 1;
-    const journal = new MemoryJournal({ epoch: this.#epoch, formatLevel: this.document.formatLevel ?? 1 });
+    const journal = new MemoryJournal({ epoch: this.#epoch });
     const world = makeWorld({ journal, ...(image && { image }) });
     journal.commit();
     this.worlds.set(name, world);

@@ -4,8 +4,10 @@
  * But reads continue without one, and a lone copy serves the state at the start of its epoch, which by C4 the in-sync
  * set had.
  */
-import { formatLsn, numberOf } from '../../base/lsn.ts';
+
+import { formatLsn, makeLsn } from '../../base/lsn.ts';
 import { knownCopies, type StorageGroupRecord, secondCopies } from '../../cluster/register/register-document.ts';
+import type { Serving } from '../../replication/copy-options.ts';
 import type { SimulatedHost } from '../host/simulated-host.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 
@@ -13,9 +15,15 @@ export class CommittedInSet implements Checker {
   readonly name = 'committed in the in-sync set';
   readonly #cluster: SimulatedCluster;
   #highestKeptLsn = 0;
+  /** By epoch: the last of the records that its activation has written, such as migrations. */
+  readonly #startLsns = new Map<number, number>();
 
   constructor(cluster: SimulatedCluster) {
     this.#cluster = cluster;
+  }
+
+  serving(host: SimulatedHost, serving: Serving | undefined): void {
+    if (serving !== undefined) this.#startLsns.set(serving.epoch, host.home.heldLsn);
   }
 
   answered(host: SimulatedHost, epoch: number, lsn: number): void {
@@ -28,8 +36,8 @@ export class CommittedInSet implements Checker {
       const state = `whose log is durable to ${formatLsn(heldLsn(behind))}`;
       throw new Violation('C1', `${answers}, the register names ${behind} in sync, ${state}`);
     }
-    const seconds =
-      group.mode === 'sync-strict' && numberOf(lsn) > 1 ? secondCopies(knownCopies(group), host.name) : [];
+    const isChange = lsn > (this.#startLsns.get(epoch) ?? makeLsn(epoch, 1));
+    const seconds = group.mode === 'sync-strict' && isChange ? secondCopies(knownCopies(group), host.name) : [];
     if (seconds.length > 0 && Math.max(this.#keptLsn(group), ...seconds.map(heldLsn)) < lsn)
       throw new Violation('C1', `${answers}, the mode is sync-strict, and no second place has it`);
   }

@@ -4,7 +4,6 @@
  */
 
 export interface Journal {
-  readonly formatLevel?: number;
   /**
    * Called before a change is applied. Throws 'NotActive', or the temporary 'NotRedundant', 'DiskFull', 'LogBusy' or
    * 'FormatLevelTooLow'. If it returns, `append` of these kinds cannot fail in the same event-loop turn.

@@ -18,7 +18,6 @@ export interface TextMatches {
   readonly found: Uint32Array;
   /** The messages that the index cannot decide. The caller must read them. */
   readonly open: Uint32Array;
-  readonly unlikely?: Uint32Array;
 }
 
 export interface FolderMatches {

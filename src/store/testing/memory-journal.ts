@@ -1,5 +1,3 @@
-/** A journal in memory: it keeps every record, and commits at once, or only on request. */
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { makeLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
 import type { StoredRecord } from '../apply.ts';
@@ -9,19 +7,13 @@ export class MemoryJournal implements Journal {
   readonly records: StoredRecord[] = [];
   /** Admits nothing while true. */
   isBusy = false;
-  readonly formatLevel: number;
   readonly #commitsAtOnce: boolean;
   #next: number;
   #committed = 0;
   #isActive = true;
   #waiting: { lsn: number; done: PromiseWithResolvers<void> }[] = [];
 
-  constructor({
-    epoch = 1,
-    commitsAtOnce = true,
-    formatLevel = HIGHEST_LEVEL,
-  }: { epoch?: number; commitsAtOnce?: boolean; formatLevel?: number } = {}) {
-    this.formatLevel = formatLevel;
+  constructor({ epoch = 1, commitsAtOnce = true }: { epoch?: number; commitsAtOnce?: boolean } = {}) {
     this.#next = makeLsn(epoch, 1);
     this.#commitsAtOnce = commitsAtOnce;
   }

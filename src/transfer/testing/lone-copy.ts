@@ -1,10 +1,10 @@
 /** A single active copy on a real disk, for tests of backups and archives. */
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { readFrame } from '../../log/record.ts';
@@ -21,10 +21,12 @@ import { Database } from '../../store/database/database.ts';
 import type { Journal } from '../../store/database/journal.ts';
 import { digestApplied } from '../../store/digest.ts';
 import { encodeFact } from '../../store/facts.ts';
+import { PIECE_SIZES } from '../../store/limits.ts';
 import { Replayer } from '../../store/replay.ts';
 import { takeSnapshot } from '../../store/snapshot.ts';
-import { StorageGroup } from '../../store/storage-group.ts';
+import type { StorageGroup } from '../../store/storage-group.ts';
 import { MemoryPacks } from '../../store/testing/memory-packs.ts';
+import { mountStore } from '../../store/testing/mount-store.ts';
 import { newDelivery, newMessage } from '../../store/testing/store-world.ts';
 import { assembleCopy } from '../restore/assemble-copy.ts';
 import { parseRestorePoint } from '../restore/restore-point.ts';
@@ -40,7 +42,6 @@ export class LoneCopy {
   readonly files: CopyFiles;
   readonly upkeep: CopyHousekeeping;
   isPassive = false;
-  formatLevel = HIGHEST_LEVEL;
   #store: StorageGroup | undefined;
 
   constructor(context: TestContext, circularLogging = false) {
@@ -100,17 +101,18 @@ export class LoneCopy {
     await this.files.applyAll();
     const journal: Journal = {
       admit: (bytes) => this.files.log.admit(bytes),
-      formatLevel: this.formatLevel,
       nextLsn: () => this.files.log.endLsn + 1,
       append: (recordKind, bytes) => this.files.log.append(recordKind, bytes).lsn,
       committed: (lsn) => this.files.log.durable(lsn),
       mayEnterDatabase: async () => true,
     };
-    this.#store = new StorageGroup({
+    this.#store = mountStore({
       ...this.files.mount(),
       journal,
       clock: this.clock,
       random: new SeededRandom(epoch),
+      // Tests rely on the sizes of log files, so only large messages are compressed.
+      pieceSizes: { ...PIECE_SIZES, leastFramedBytes: PIECE_SIZES.wholeBytes },
     });
   }
 

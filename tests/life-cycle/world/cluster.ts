@@ -62,7 +62,7 @@ export class Cluster extends FakeCluster {
   override async changeRegister(change: Parameters<FakeCluster['changeRegister']>[0]): Promise<boolean> {
     const before = this.formatLevel;
     const isChanged = await super.changeRegister(change);
-    if (this.formatLevel !== before) for (const group of this.#groups) await group.failOver(this.formatLevel);
+    if (this.formatLevel !== before) for (const group of this.#groups) await group.failOver();
     return isChanged;
   }
 
@@ -110,7 +110,7 @@ export class Cluster extends FakeCluster {
     const move = new MailboxMove(order, {
       askSource: asking(source.name),
       askTarget: asking(target.name),
-      passSource: () => target.failOver(this.formatLevel, source.copies.epoch + 1),
+      passSource: () => target.failOver(source.copies.epoch + 1),
       clock: this.#clock,
     });
     return Promise.race([move.run(() => undefined), crash.promise]);

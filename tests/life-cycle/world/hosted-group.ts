@@ -2,7 +2,6 @@
 
 import { present } from '../../../src/base/assert.ts';
 import type { Clock } from '../../../src/base/clock.ts';
-import { HIGHEST_LEVEL } from '../../../src/base/format-levels.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { MemoryNetwork } from '../../../src/base/testing/memory-network.ts';
@@ -16,9 +15,10 @@ import { Packs } from '../../../src/store/bodies/packs.ts';
 import { Database } from '../../../src/store/database/database.ts';
 import { encodeFact, type Fact } from '../../../src/store/facts.ts';
 import { Replayer } from '../../../src/store/replay.ts';
-import { StorageGroup } from '../../../src/store/storage-group.ts';
+import type { StorageGroup } from '../../../src/store/storage-group.ts';
 import { MemoryJournal } from '../../../src/store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../../src/store/testing/memory-packs.ts';
+import { mountStore } from '../../../src/store/testing/mount-store.ts';
 import { makeWorld, SIGNATURE } from '../../../src/store/testing/store-world.ts';
 
 interface Files {
@@ -39,8 +39,8 @@ interface Beginning {
   readonly image: Uint8Array;
 }
 
-/** By format level. Creating and migrating the schema is the most expensive part of a new store. */
-const beginnings = new Map<number, Beginning>();
+/** Creating and migrating the schema is the most expensive part of a new store. */
+let beginning: Beginning | undefined;
 
 /** A new copy that has read `records`, and nothing else. `image`: a database that holds the first of them already. */
 export function replayed(records: readonly StoredRecord[], image?: Uint8Array): Files {
@@ -53,9 +53,8 @@ export function replayed(records: readonly StoredRecord[], image?: Uint8Array): 
   return files;
 }
 
-async function beginningAt(formatLevel: number): Promise<Beginning> {
-  const { store, database, journal } = makeWorld({ journal: new MemoryJournal({ formatLevel }) });
-  await store.migrate();
+async function makeBeginning(): Promise<Beginning> {
+  const { store, database, journal } = makeWorld();
   await store.commitDatabase();
   return { log: journal.records, image: database.connection.serialize() };
 }
@@ -94,11 +93,10 @@ export class HostedGroup {
     return this.#journal.nextLsn();
   }
 
-  async start(formatLevel: number): Promise<void> {
-    const beginning = beginnings.get(formatLevel) ?? (await beginningAt(formatLevel));
-    beginnings.set(formatLevel, beginning);
+  async start(): Promise<void> {
+    beginning ??= await makeBeginning();
     [this.#earlierEpochs, this.#image] = [beginning.log, beginning.image];
-    await this.failOver(formatLevel, 2);
+    await this.failOver(2);
   }
 
   /** As if they had not reached the copy that takes over next. */
@@ -122,7 +120,7 @@ export class HostedGroup {
   }
 
   /** The other host replays the whole log and takes over, so nothing survives that only a store's memory held. */
-  async failOver(formatLevel = HIGHEST_LEVEL, epoch = this.copies.epoch + 1): Promise<void> {
+  async failOver(epoch = this.copies.epoch + 1): Promise<void> {
     this.stop();
     const [clock, random] = [this.#clock, this.#random];
     const host = this.#host === 'node1' ? 'node2' : 'node1';
@@ -130,12 +128,11 @@ export class HostedGroup {
     const previous = { previousEndLsn: before.at(-1)?.lsn ?? 0, previousChain: 0 };
     const started = { epoch, ...previous, host, incarnation: 1, timeMs: clock.wallMs(), uidJump: 0 };
     const { kind, payload } = encodeFact({ type: 'EpochStarted', ...started });
-    const journal = new MemoryJournal({ epoch, formatLevel });
+    const journal = new MemoryJournal({ epoch });
     journal.append(kind, payload);
     [this.#host, this.#earlierEpochs, this.#journal] = [host, before, journal];
     const files = replayed(this.log, this.#image);
-    const store = new StorageGroup({ ...files, journal, clock, random });
-    await store.migrate();
+    const store = mountStore({ ...files, journal, clock, random });
     this.#active = { store, database: files.database };
     this.#dav.serve(store);
     this.copies.activate(host, store, false, epoch);

@@ -61,7 +61,7 @@ export class World {
     // Loading them at their first use would take real time, during which the clock runs on.
     await import('../../../src/dav/handlers.ts');
     await import('../../../src/dav/scheduling/restored-meetings.ts');
-    for (const group of this.groups) await group.start(this.cluster.formatLevel);
+    for (const group of this.groups) await group.start();
     await this.finish(this.frontEnd.start(hub));
     for (const { name } of this.groups)
       await this.finish(this.cluster.askActiveCopy(name, settingsMethods.setSendConnector, { name: 'out', connector }));
@@ -85,7 +85,7 @@ export class World {
   }
 
   async failOver(storageGroup: string): Promise<void> {
-    await this.finish(this.cluster.hosted(storageGroup).failOver(this.cluster.formatLevel));
+    await this.finish(this.cluster.hosted(storageGroup).failOver());
     await this.#pass(ROUND_MS);
   }
 

@@ -72,7 +72,7 @@ export class Notifier {
 
   resumeState(): NotifyResumeState | undefined {
     if (this.#resumed !== undefined || this.#arguments === undefined) return this.#resumed;
-    const lsn = this.#watch?.unreportedSinceLsn ?? this.#session.store.commandsRecordedAt ?? 0;
+    const lsn = this.#watch?.unreportedSinceLsn ?? this.#session.store.commandsRecordedAt;
     return { said: this.#arguments, lsn, digest: this.#outline?.digest ?? '' };
   }
 

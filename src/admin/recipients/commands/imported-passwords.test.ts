@@ -21,7 +21,6 @@ ANNA:{PLAIN}second
 
 async function story() {
   const world = hostingWorld();
-  await world.first.migrate();
   // With one storage group, no mailbox needs placing.
   world.cluster.others = {};
   world.cluster.server = { ...world.cluster.server, storageGroups: [GROUP] };

@@ -9,7 +9,7 @@ import type { Mailbox } from '../../mail-types.ts';
 import { planMailboxSettings } from '../../mailbox-settings/plan-settings.ts';
 
 export interface DirectoryAliases {
-  of(mailboxId: number): readonly string[] | undefined;
+  of(mailboxId: number): readonly string[];
   ownersOf(alias: string): readonly Mailbox[];
   /** Pages through the mailboxes that have directory aliases. */
   after(afterId: number, limit: number): readonly Mailbox[];

@@ -34,7 +34,6 @@ export interface UnboundMailbox {
 }
 
 export interface Identities {
-  isKept?(): boolean;
   /** The primary address of the user's mailbox. This and `holderOf` throw Problem('Busy') while it is moved here. */
   addressOf(identity: string): string | undefined;
   holderOf(address: string): AddressHolder | undefined;

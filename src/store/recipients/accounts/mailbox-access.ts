@@ -22,7 +22,6 @@ import { planEndOfSessions } from './plan-account.ts';
 
 /** Changes throw Problem('MailboxNotFound'), and the Problems that their comments list. */
 export interface MailboxAccess {
-  isKept?(): boolean;
   isShared(mailboxId: number): boolean;
   /** Throws the Problems of MailStore.createMailbox. */
   createShared(names: Pick<Mailbox, 'address' | 'displayName'>, isRoom?: boolean): Promise<Mailbox>;
