@@ -1,3 +1,4 @@
+/** A journal in memory: it keeps every record, and commits at once, or only on request. */
 import { makeLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
 import type { StoredRecord } from '../apply.ts';
