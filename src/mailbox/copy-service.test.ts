@@ -74,14 +74,14 @@ test('copy service: mailboxes and passwords: made, found, changed', async () => 
 
 test('copy service: the list of mailboxes: sent only to who has another one', async () => {
   const { ask, store } = await world();
-  const first = (await ask(mailMethods.addresses.name, { digest: '' })) as { digest: string; addresses: unknown };
+  const first = (await ask(mailMethods.followAddresses.name, { digest: '' })) as { digest: string; addresses: unknown };
   assert.deepEqual(first.addresses, ['anna@example.com']);
-  assert.deepEqual(await ask(mailMethods.addresses.name, { digest: first.digest }), {
+  assert.deepEqual(await ask(mailMethods.followAddresses.name, { digest: first.digest }), {
     digest: first.digest,
     addresses: null,
   });
   store.add('new@example.com', null);
-  assert.notDeepEqual(await ask(mailMethods.addresses.name, { digest: first.digest }), {
+  assert.notDeepEqual(await ask(mailMethods.followAddresses.name, { digest: first.digest }), {
     digest: first.digest,
     addresses: null,
   });
@@ -117,7 +117,7 @@ test('copy service: not active: says so to every question', async () => {
     mailMethods.deliver.name,
     mailMethods.resolve.name,
     mailMethods.credential.name,
-    mailMethods.addresses.name,
+    mailMethods.followAddresses.name,
   ]) {
     await assert.rejects(rpc.ask(method, Buffer.from('{}'), 1_000), (error) => isProblem(error, 'NotActive'), method);
   }

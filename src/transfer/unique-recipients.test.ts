@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP } from '../admin/testing/fake-cluster.ts';
 import { hostingWorld } from '../admin/testing/hosting-world.ts';
-import { HIGHEST_LEVEL } from '../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { call, type Method } from '../base/wire/method.ts';
@@ -21,7 +20,7 @@ const newStore = (seed: number) => makeWorld({ seed }).store;
 const { announceRemoval } = davMethods;
 
 async function story() {
-  const { cluster, first, second, hoster, customer } = hostingWorld(HIGHEST_LEVEL);
+  const { cluster, first, second, hoster, customer } = hostingWorld();
   cluster.others = { Second: cluster.group, Third: cluster.group };
   cluster.server = { ...cluster.server, storageGroups: [...GROUPS] };
   const stores: Record<string, StorageGroup> = { [GROUP]: first, Second: second, Third: newStore(3) };

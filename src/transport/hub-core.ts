@@ -68,8 +68,6 @@ export interface HubStorageGroup {
 
 export interface HubCoreOptions extends Omit<RecipientDirectoryOptions, 'finders' | 'cache'> {
   readonly storageGroups: readonly HubStorageGroup[];
-  /** Unused. */
-  readonly formatLevel?: () => number;
   readonly directoryCache: DirectoryCache;
   /** Absent: there is no mail policy. */
   readonly policySource?: PolicySource;

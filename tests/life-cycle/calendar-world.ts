@@ -15,15 +15,11 @@ export const LOOK = { displayName: 'Projekte', colour: '#aa0000' };
 export const event = (uid: string, summary = uid, ...lines: string[]): string =>
   eventText(uid, `SUMMARY:${summary}`, 'LOCATION:Köln', ...lines).replaceAll('\r\n', '\n');
 
-export async function startCalendarWorld(t: TestContext, level?: number) {
-  const started = await startWorld(
-    t,
-    [
-      [ANNA, BEN],
-      [CY, EVA],
-    ],
-    level,
-  );
+export async function startCalendarWorld(t: TestContext) {
+  const started = await startWorld(t, [
+    [ANNA, BEN],
+    [CY, EVA],
+  ]);
   const { world } = started;
   const at = (address: string) => {
     const group = world.groups.find(({ store }) => store.mailboxByAddress(address)) ?? assert.fail(address);

@@ -2,7 +2,6 @@
 
 import type { TestContext } from 'node:test';
 import { present } from '../../src/base/assert.ts';
-import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import type { Jcal } from '../../src/calendar/jcal.ts';
 import { Meeting } from '../../src/calendar/scheduling/meeting.ts';
 import { addressOf, answerOf, attendeesOf, isCancelled } from '../../src/calendar/scheduling/parts.ts';
@@ -67,7 +66,7 @@ function mailShorthands(started: Awaited<ReturnType<typeof startWorld>>) {
   };
 }
 
-export async function startMeetings(t: TestContext, hub: Parameters<World['start']>[0] = {}, level = HIGHEST_LEVEL) {
+export async function startMeetings(t: TestContext, hub: Parameters<World['start']>[0] = {}) {
   // Loading it with the first message would take real time, during which the clock runs on.
   await import('../../src/dav/scheduling/incoming-message.ts');
   const started = await startWorld(
@@ -76,7 +75,6 @@ export async function startMeetings(t: TestContext, hub: Parameters<World['start
       [ANNA, BO],
       [CY, EVA],
     ],
-    level,
     hub,
   );
   const { world, run } = started;

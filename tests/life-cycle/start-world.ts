@@ -1,6 +1,5 @@
 /** The in-process product, with shorthands for scenarios about who gets which mail. */
 import type { TestContext } from 'node:test';
-import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
 import { subjectOf } from './checks.ts';
 import { withoutCryptography } from './world/front-end.ts';
@@ -13,11 +12,10 @@ export const PASSWORD = 'password-1';
 export async function startWorld(
   t: TestContext,
   users: readonly (readonly string[])[],
-  level = HIGHEST_LEVEL,
   hub: Parameters<World['start']>[0] = {},
 ) {
   for (const undo of withoutCryptography()) t.after(undo);
-  const world = new World(level);
+  const world = new World();
   t.after(() => world.close());
   await world.start(hub);
   const run = (command: string, parameters = {}) => world.execute(OPERATOR, command, parameters);

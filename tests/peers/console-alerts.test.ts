@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeCluster } from '../../src/admin/testing/fake-cluster.ts';
-import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { barriers, openBrowser, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
 import { skipWithout } from '../support/skip-without.ts';
@@ -11,7 +10,6 @@ test('console: alerts: a relay and a webhook are set without showing secrets, an
   skip: skipWithout(['chromium']),
 }, async (t) => {
   const cluster = new FakeCluster();
-  cluster.formatLevel = HIGHEST_LEVEL;
   const alertFile = { mail: ['old@far.test'] };
   cluster.conditions['hub1'] = { doors: [{ role: 'access', faults: [], lost: [], sendsAlerts: true, alertFile }] };
   cluster.answers['test-alert'] = [{ destination: 'mail to new@far.test', error: '535 <b>no</b>' }];

@@ -5,7 +5,6 @@ import { after, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { BackedUpCluster } from '../../src/admin/testing/backed-up-cluster.ts';
 import { IDENTITY, NOW_MS } from '../../src/admin/testing/fake-cluster.ts';
-import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { parseKeyFile } from '../../src/replication/archive/archive-key.ts';
 import { barriers, keyboardOn, openBrowser, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
@@ -31,7 +30,6 @@ test(
   inChromium,
   async () => {
     const cluster = new BackedUpCluster();
-    cluster.formatLevel = HIGHEST_LEVEL;
     const begun = { history: 'ours', sinceMs: NOW_MS, ownHistories: 0, otherClusters: [], unreadableHistories: 0 };
     cluster.answers['begin-history'] = { ...begun, to: 's3://backups/mail' };
     cluster.answers['seal-archive-key'] = { sealedKey: 'sealed', isSame: false };

@@ -8,7 +8,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Client, literal, makeWorld } from '../../src/access/imap/testing/imap-world.ts';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import { formatInternalDate } from '../../src/mail/internal-date.ts';
 import { corpusMails } from '../../src/mail/testing/corpus.ts';
@@ -166,7 +165,7 @@ test('SORT and THREAD: real mail and hard cases: the answers of Dovecot, but for
   const theirs = await ImapClient.open('127.0.0.1', dovecot.imapPort);
   try {
     await theirs.login(USER, dovecot.password);
-    const servers = { ours: new Client(await makeWorld({ formatLevel: neededLevel.searchExtensions })), theirs };
+    const servers = { ours: new Client(await makeWorld()), theirs };
     for (const [name, messages] of agreeing) {
       await select(servers, name, messages);
       for (const command of COMMANDS) {

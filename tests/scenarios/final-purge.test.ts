@@ -7,6 +7,7 @@ import { moveMethods } from '../../src/copy-api/mailboxes/move-methods.ts';
 import { SCHEDULING_INBOX } from '../../src/mail/collection-names.ts';
 import { FLAG_DELETED } from '../../src/mail/flags.ts';
 import { UidSet } from '../../src/mail/uid-set.ts';
+import { beginSession } from '../../src/store/testing/store-world.ts';
 import { ANNA, BO, CY, imipMail, meetingText, startMeetings } from '../life-cycle/start-meetings.ts';
 import { startWorld } from '../life-cycle/start-world.ts';
 import { SECOND } from '../life-cycle/world/names.ts';
@@ -29,8 +30,9 @@ async function start(t: TestContext) {
   /** As the self-service page does it, but it also names the items that an administrator sees. */
   const undelete = async (address: string) => {
     const { group, store, id, guid, credential: phc } = at(address);
+    const session = await world.finish(beginSession(store, id));
     const ask = async ({ name: method }: { name: string }, question: Record<string, unknown>) => {
-      const request = { owner: { guid, phc }, method, question };
+      const request = { owner: { guid, phc, session }, method, question };
       return JSON.parse(String(await world.finish(world.cluster.askActiveCopy(group.name, asOwner, request))));
     };
     const listed = await ask(ownerMethods.deletedItems, { limit: 9 });

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
-import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { DAY_MS, HOUR_MS, MIB } from '../../src/base/units.ts';
 import { accountIdOf } from '../../src/jmap/core/protocol.ts';
 import type { Json } from '../../src/jmap/testing/jmap-world.ts';
@@ -41,7 +40,6 @@ async function start(t: TestContext, hub: Partial<HubOptions> = {}) {
       [ANNA, BO],
       [CY, INFO],
     ],
-    HIGHEST_LEVEL,
     hub,
   );
   const { world } = started;

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
-import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { HOUR_MS } from '../../src/base/units.ts';
 import { accountIdOf } from '../../src/jmap/core/protocol.ts';
 import { FLAG_SEEN } from '../../src/mail/flags.ts';
@@ -32,7 +31,6 @@ async function start(t: TestContext, hub: Partial<HubOptions> = {}) {
       [ANNA, BO],
       [CY, EVA],
     ],
-    HIGHEST_LEVEL,
     hub,
   );
   const { world, run, logIn } = started;

@@ -27,7 +27,7 @@ const hostMethodNames = [hostMethods, descriptionMethods, storageMethods, transf
 
 const hellos = [
   { service: 'mail' },
-  { service: 'imap', mailboxId: 1, tag: 'a' },
+  { service: 'imap', mailboxId: 1, tag: 'a', restMark: 'a1'.repeat(16), invited: 0 },
   {
     service: 'replication',
     storageGroup: GROUP,

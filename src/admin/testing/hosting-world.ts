@@ -1,6 +1,5 @@
 /** The commands on two real stores, for the cluster's administrator and for one who is bound to own.test. */
 import { present } from '../../base/assert.ts';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { encodeBody } from '../../base/wire/method.ts';
 import { davMethods } from '../../dav/protocol.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
@@ -9,9 +8,8 @@ import type { Permission } from '../permissions.ts';
 import { execute } from '../registry.ts';
 import { FakeCluster, GROUP } from './fake-cluster.ts';
 
-export function hostingWorld(formatLevel = HIGHEST_LEVEL) {
+export function hostingWorld() {
   const cluster = new FakeCluster();
-  cluster.formatLevel = formatLevel;
   cluster.acceptedDomains = ['example.test', 'own.test', 'rival.test'];
   cluster.described = { acceptedDomains: cluster.acceptedDomains };
   cluster.others = { Second: cluster.group };

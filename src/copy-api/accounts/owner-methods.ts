@@ -13,15 +13,13 @@ import { ruleMethods } from '../mailboxes/rule-methods.ts';
 import { recipientMethods } from '../recipients/recipient-methods.ts';
 import { accessMethods } from './access-methods.ts';
 
-/** The credentials on which a login depends. */
+/** The session in which an owner acts. */
 const ownerSchema = v.strictObject({
   guid: mailboxGuid,
-  /** Null: the user directory checks the password. */
+  /** Only the copies of version 0.5.0 need it. Null: the user directory checks the password. */
   phc: v.nullable(text(limits.maxCredentialCharacters)),
-  /** The passkey's id, if the login used one. */
-  passkey: v.optional(v.string()),
   /** The hash of a stored session. */
-  session: v.optional(v.string()),
+  session: v.string(),
 });
 export type Owner = Checked<typeof ownerSchema>;
 

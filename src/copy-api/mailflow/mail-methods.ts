@@ -14,11 +14,6 @@ const identity = text(1_024);
 /** Nodes call it too, to return quarantined mail. The caller extends the timeout for the size of the message. */
 const delivering = { callers: ['hub', 'mailbox'], timeoutMs: 3_000, request: BYTES, response: BYTES } as const;
 
-const listing = {
-  request: v.strictObject({ digest: text(64) }),
-  response: v.strictObject({ digest: text(64), addresses: v.nullable(list(address, limits.maxMailboxes)) }),
-};
-
 /** Absent if all are allowed. */
 const disabledProtocols = v.optional(v.array(v.string()));
 
@@ -56,10 +51,15 @@ export const mailMethods = {
     request: v.strictObject({ address, sizeBytes: count }),
     response: v.strictObject({ problem: v.nullable(v.picklist(['MailboxUnknown', 'MailboxFull', 'MailboxTooSmall'])) }),
   }),
-  /** `digest` describes the hub's list. The response has addresses only if the copy's list differs. */
-  addresses: defineMethod('mailboxes', { ...byHubs, ...listing }),
-  /** Like `addresses`, and the copy then pushes every change on this channel until the epoch ends. */
-  followAddresses: defineMethod('follow-addresses', { ...byFrontEnds, ...listing }),
+  /**
+   * `digest` describes the caller's list. The response has addresses only if the copy's list differs. The copy then
+   * pushes every change on this channel until the epoch ends.
+   */
+  followAddresses: defineMethod('follow-addresses', {
+    ...byFrontEnds,
+    request: v.strictObject({ digest: text(64) }),
+    response: v.strictObject({ digest: text(64), addresses: v.nullable(list(address, limits.maxMailboxes)) }),
+  }),
   /** The response follows all changes pushed so far. `isWhole` is false while a moving mailbox is on no list. */
   confirmAddresses: defineMethod('confirm-addresses', {
     ...byFrontEnds,
@@ -126,16 +126,6 @@ export const mailMethods = {
       /** In the order of the request. Null if the account is gone, locked to its owner, or not open to the delegate. */
       accounts: v.array(v.nullable(account)),
     }),
-  }),
-  /** Counts recipients in other domains. The limits in the request come from the register. */
-  countSent: defineMethod('count-sent', {
-    ...byHubs,
-    request: v.strictObject({
-      address,
-      recipients: count,
-      limits: v.object({ recipientsPerHour: count, recipientsPerDay: count }),
-    }),
-    response: v.object({ verdict: v.picklist(['allowed', 'later', 'too-many']) }),
   }),
 
   /**

@@ -6,6 +6,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ownerMethods } from '../../copy-api/accounts/owner-methods.ts';
+import { beginSession } from '../../store/testing/store-world.ts';
 import { OwnMailbox } from '../own-mailbox.ts';
 import { loginWorld, moveMailbox } from '../testing/login-world.ts';
 import { importedCredential, splitImported } from './imported-credential.ts';
@@ -17,7 +18,7 @@ const ANNA = 'anna@example.test';
 
 async function story() {
   const checks = { count: 0, during: async (): Promise<unknown> => undefined };
-  const world = await loginWorld(undefined, async (password, hash) => {
+  const world = await loginWorld(async (password, hash) => {
     checks.count += 1;
     await checks.during();
     return hash === `{TEST}${password}`;
@@ -46,7 +47,8 @@ test('imported hash: the first right login: it is replaced, without a notice, an
 test('imported hash: sessions from before and after the rehash: they end only with a new password', async () => {
   const { logIn, session, store, anna, imported, random, groups, done } = await story();
   const sessions = [session(await logIn(ANNA, 'old')), session(await logIn(ANNA, 'old'))];
-  const page = new OwnMailbox({ guid: anna.guid, phc: imported }, () => groups[0]?.finder);
+  const owner = { guid: anna.guid, phc: imported, session: await beginSession(store, anna.id) };
+  const page = new OwnMailbox(owner, () => groups[0]?.finder);
   const ends = async () => [await sessions[0]?.(), await sessions[1]?.()];
   assert.deepEqual(await ends(), [0, 0]);
   assert.equal((await done(page.read(ownerMethods.mailbox, {}))).address, ANNA);

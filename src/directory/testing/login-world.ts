@@ -53,7 +53,7 @@ class TestDirectory implements UserDirectory {
   }
 }
 
-export async function loginWorld(_formatLevel?: number, checkImported?: AuthenticatorOptions['checkImported']) {
+export async function loginWorld(checkImported?: AuthenticatorOptions['checkImported']) {
   const directory = new TestDirectory();
   const { first, second, clock } = await peopleWorld(directory);
   const accountPolicy = { ...defaultAccountPolicy, pageGeneration: 0 };

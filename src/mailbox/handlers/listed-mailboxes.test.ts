@@ -74,7 +74,7 @@ test('many mailboxes: whatever goes over all of them: no turn reads a row of eac
     'a display name': () => ask(recipientMethods.namedMailboxes, { names: ['nobody'] }),
     groups: () => ask(recipientMethods.groups, undefined),
     members: () => ask(recipientMethods.groupMembers, { address: 'from0@example.test' }),
-    addresses: () => ask(mailMethods.addresses, { digest: '' }),
+    addresses: () => ask(mailMethods.followAddresses, { digest: '' }),
     'keys for SCRAM': () => ask(mailMethods.loginKeys, undefined),
     unbound: () => ask(mailMethods.unboundMailboxes, { afterId: 0 }),
     unbind: () => ask(recipientMethods.unbindMailbox, { address: null }),
@@ -132,7 +132,7 @@ test('many mailboxes: a further address becomes the primary one while the addres
   const { store, ask, watch } = await crowd(context);
   await store.recipients.rename(COUNT / 2, { added: ['a@example.test'] });
   watch.betweenTurns = () => store.recipients.rename(COUNT / 2, { address: 'a@example.test' });
-  const { addresses } = await ask(mailMethods.addresses, { digest: '' });
+  const { addresses } = await ask(mailMethods.followAddresses, { digest: '' });
   assert.equal(new Set(addresses).size, COUNT + 1);
 });
 

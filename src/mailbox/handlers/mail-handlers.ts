@@ -17,7 +17,6 @@ export const mailHandlers: readonly CopyHandler[] = [
   committed(mailMethods.resolve, (store, { addresses }) => ({
     known: addresses.map((address) => mailboxNamed(store, address) !== undefined),
   })),
-  committed(mailMethods.addresses, listAddresses),
   committed(mailMethods.confirmAddresses, ({ recipients }) => ({ isWhole: !recipients.expectsAny() })),
   // A login waits for the changes of its own mailbox only.
   handler(mailMethods.credential, async ({ address, userGuid }, { store }: Served) => {
@@ -51,12 +50,6 @@ export const mailHandlers: readonly CopyHandler[] = [
       return typeof userGuid === 'string' ? openToDelegate(store, id, userGuid, parents) : openAccount(store, id);
     });
     return { version: recipients.accountsVersion(), accounts };
-  }),
-  committed(mailMethods.countSent, async (store, { address, recipients, limits }) => {
-    const mailbox = store.mailboxByAddress(address);
-    if (mailbox !== undefined) return { verdict: await store.recipients.countSent(mailbox.id, recipients, limits) };
-    // The session's address no longer finds the mailbox. Defer if limits apply, so that no mail leaves uncounted.
-    return { verdict: limits.recipientsPerHour || limits.recipientsPerDay ? 'later' : 'allowed' } as const;
   }),
   committed(mailMethods.holders, (store, { identity, addresses }) => ({
     isKept: true,

@@ -130,7 +130,6 @@ export class MemoryStore implements CopyStore {
     account: () => ({ generation: 0, lockedMs: null }),
     isLockedByOperator: () => false,
     accountsVersion: () => 0,
-    countSent: async () => 'allowed',
     limitedAddresses: () => [],
     setLocked: async () => undefined,
     rename: async () => undefined,

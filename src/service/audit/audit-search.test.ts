@@ -15,7 +15,7 @@ import { auditedCommand } from './audited-command.ts';
 function story(t: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-audit-'));
   t.after(() => rmSync(folder, { recursive: true }));
-  const [{ cluster, as }, files] = [hostingWorld(8), new AuditFiles(folder)];
+  const [{ cluster, as }, files] = [hostingWorld(), new AuditFiles(folder)];
   const context: AdminContext = cluster;
   const askHost = cluster.askHost.bind(cluster);
   context.askHost = async (host, method, query) =>

@@ -14,7 +14,6 @@ import { AdminService, type AdminServiceOptions, type Call } from './admin-servi
 
 test('commands: a list lacks a storage group, a setting is unwise: the answer says it to whoever hears no progress', async () => {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 3;
   cluster.others = { Second: cluster.group };
   cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
   const config = { host: 'hub1', hosts: [{ name: 'hub1', roles: ['access'] }] };

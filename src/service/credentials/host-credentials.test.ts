@@ -4,8 +4,8 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { introduceSecretsKeyMethod } from '../../admin/upgrade/secrets-key-method.ts';
 import { credentialMethods, type NewCredentials } from '../../admin/security/credential-methods.ts';
+import { introduceSecretsKeyMethod } from '../../admin/upgrade/secrets-key-method.ts';
 import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
@@ -179,11 +179,9 @@ function assertClosedToWitness(cluster: Cluster): void {
   assert.deepEqual([keyId(first ?? ''), others], [cluster.document.secretsKeyId, [first, first]]);
 }
 
-test('secrets key: an upgraded cluster: nothing happens below level 9, or while a host is off; then all get one key', async () => {
+test('secrets key: an upgraded cluster: nothing happens while a host is off; then all get one key', async () => {
   const cluster = new Cluster('upgraded');
   const { secrets } = cluster;
-  await cluster.host(HUB).seen({ ...cluster.document, formatLevel: 8 });
-  assert.equal(existsSync(hostFiles.secretsKey(cluster.folder(HUB))), false);
   cluster.off.add(OTHER_NODE);
   await cluster.poll();
   assert.deepEqual(await cluster.call(NODE, introduceSecretsKeyMethod, undefined), [OTHER_NODE]);

@@ -7,7 +7,6 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { execute } from '../../admin/registry.ts';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
@@ -33,7 +32,6 @@ class Site extends FakeCluster {
     this.root = mkdtempSync(join(tmpdir(), 'holdfast-archive-answers-'));
     t.after(() => rmSync(this.root, { recursive: true }));
     this.store = join(this.root, 'share', 'mail');
-    this.formatLevel = HIGHEST_LEVEL;
     mkdirSync(dirname(hostFiles.heartbeatKey(this.root)), { recursive: true });
     writeFileSync(hostFiles.heartbeatKey(this.root), 'what all hosts have');
   }
@@ -159,8 +157,6 @@ test('enable archive: bad input: refused before anything is written, without a w
       site.enable(parameters),
       ({ message }: Error) => reason.test(message) && !/secret/.test(message),
     );
-  site.formatLevel = 6;
-  await assert.rejects(site.enable(), { code: 'FormatLevelTooLow' });
   assert.ok(!readdirSync(site.root).includes('share'));
 });
 
@@ -180,7 +176,7 @@ test('set archive: the store is away: only the retention can be changed, and it 
   assert.match(site.progress.slice(-2).join('\n'), /stays there.*\nNo archive is enabled/);
 });
 
-test('set archive: the drill interval: is bounded, needs its format level but no store, and reaches the copies', async (t) => {
+test('set archive: the drill interval: is bounded, needs no store, and reaches the copies', async (t) => {
   const site = new Site(t);
   await site.enable({ DrillInterval: '30' });
   assert.equal(site.document().archive?.drillIntervalMs, 30 * DAY_MS);
@@ -190,9 +186,6 @@ test('set archive: the drill interval: is bounded, needs its format level but no
   assert.equal(notedArchive(site.root, site.root)()?.limits?.drillIntervalMs, DAY_MS / 2);
   for (const DrillInterval of ['0', '366d', 'soon'])
     await assert.rejects(site.run('Set-Archive', { DrillInterval }), /from 1h to 365d/);
-  site.formatLevel = 7;
-  for (const parameters of [{ DrillInterval: '9d' }, { SessionToken: 'token' }])
-    await assert.rejects(site.run('Set-Archive', parameters), { code: 'FormatLevelTooLow' });
 });
 
 test('set archive: a session token: is sealed, its renewal ends no work, and another key removes it', async (t) => {

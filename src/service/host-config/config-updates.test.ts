@@ -29,7 +29,7 @@ function withGroup(document: RegisterDocument, name: string): RegisterDocument {
   return addStorageGroup(document, group) ?? assert.fail();
 }
 
-const empty = { clusterId, version: 1, formatLevel: 5, nodes: {}, storageGroups: {}, clusteredMailboxServers: {} };
+const empty = { clusterId, version: 1, nodes: {}, storageGroups: {}, clusteredMailboxServers: {} };
 const older = { ...withGroup(empty, 'First Storage Group'), acceptedDomains: ['example.test'] };
 const newer = {
   ...(setPorts(withGroup(older, 'Second'), 'Second', { [NODE]: 5_399 }) ?? assert.fail()),
@@ -59,7 +59,6 @@ test('description: looks that are stale, undecided or of a lower level: they cha
   await see(newer);
   await see(older, older);
   await see(removed, newer);
-  await see({ ...removed, formatLevel: 4 });
   await assert.rejects(see(removed), { code: 'NoQuorum' });
   assert.deepEqual(loadConfig(host.dataFolder), learned);
   await see(removed, removed);

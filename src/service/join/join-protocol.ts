@@ -68,7 +68,6 @@ export const planSchema = v.object({
   address: v.string(),
   addresses: byName(v.string()),
   clusterPort: v.number(),
-  /** Earlier versions send none of the following fields. */
   kind,
   ports: v.optional(v.pipe(v.array(v.number()), v.readonly())),
   movesAddress: v.optional(v.boolean()),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sleep } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
+import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
@@ -161,10 +161,10 @@ test('acceptor set: an old backup of a vote comes back: it counts for nothing un
   assert.equal(await touchIn(set), 2);
 });
 
-test('acceptor set: below level 8 a vote is rolled back: it is excluded, and can be admitted again', async () => {
+test('acceptor set: before the lift a vote is rolled back: it is excluded, and can be admitted again', async () => {
   const { votes, open } = cluster();
   const set = open('A');
-  await set.change(formCluster(clusterId, neededLevel.comparedVotes - 1), TIME);
+  await set.change(formCluster(clusterId, FIRST_LEVEL), TIME);
   const backup = vote(votes, 2).state;
   await touchIn(set);
   vote(votes, 2).state = backup;

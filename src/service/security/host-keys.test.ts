@@ -19,7 +19,6 @@ test('host keys: a cluster that has none: a host tells its own, and that of one 
   let document: RegisterDocument = {
     clusterId: '0'.repeat(32),
     version: 1,
-    formatLevel: 3,
     nodes: {},
     storageGroups: {},
     clusteredMailboxServers: {},

@@ -24,7 +24,6 @@ const root = mkdtempSync(join(tmpdir(), 'holdfast-moves-'));
 after(() => rmSync(root, { recursive: true }));
 
 class Story extends FakeCluster {
-  override formatLevel: number | undefined = 3;
   readonly clock = new ManualClock();
   readonly dataFolder = mkdtempSync(join(root, 'host-'));
   readonly from = hostFiles.copy(this.dataFolder, GROUP);

@@ -10,7 +10,7 @@ import { planSession } from '../sign-in/plan-sign-in.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { ANNA, BO, idOf, letter, outboxOf } from '../testing/rules-world.ts';
 import { move } from '../testing/store-moves.ts';
-import { makeMailbox, makeWorld, newMessage, type World } from '../testing/store-world.ts';
+import { countSent, makeMailbox, makeWorld, newMessage, type World } from '../testing/store-world.ts';
 import { MAILBOX_DATA, PURGED_ROWS, STORAGE_GROUP_TABLES } from './mailbox-data.ts';
 
 const LIMITS = { recipientsPerHour: 10, recipientsPerDay: 10 };
@@ -47,7 +47,7 @@ async function fill(world: World): Promise<Mailbox> {
   await recipients.access.addAppPassword(id, 'phone');
   await recipients.access.addPasskey(id, { id: 'a2V5', name: 'laptop', site: 'example.test', publicKey: 'cHVibGlj' });
   await recipients.setSenders(id, ['b'.repeat(32)]);
-  await recipients.countSent(id, 5, LIMITS);
+  await countSent(store, id, 5, LIMITS);
   await store.scripts.change(id, (none) => withActive(withScript(none, 'away', SCRIPT), 'away'));
   await store.deliver(letter(1));
   await store.append(inbox.id, [newMessage('kept'), newMessage('deleted', { flags: FLAG_DELETED })]);
@@ -146,7 +146,7 @@ test('mailbox data: moved: the target has the same rows, the sending limit still
   const id = idOf(there, ANNA);
   await there.store.recipients.setLocked(id, false);
   await there.store.recipients.forward(id, { to: null });
-  assert.equal(await there.store.recipients.countSent(id, 1, LIMITS), 'later');
+  assert.equal(await countSent(there.store, id, 1, LIMITS), 'later');
   await there.store.deliver(letter(2));
   assert.equal(outboxOf(there).length, 0);
   await there.store.deliver(letter(3, { sender: 'dora@elsewhere.test' }));
@@ -158,7 +158,7 @@ test('mailbox data: sending and automatic replies during a move do not keep the 
   const { id, guid } = await fill(world);
   const { digest } = world.store.departing.describe(guid);
   world.clock.nowMs += 2 * 3_600_000;
-  assert.equal(await world.store.recipients.countSent(id, 1, LIMITS), 'allowed');
+  assert.equal(await countSent(world.store, id, 1, LIMITS), 'allowed');
   assert.equal(await world.store.departing.leave(guid, digest, 'there'), true);
 });
 

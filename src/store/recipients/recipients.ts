@@ -4,7 +4,6 @@ import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { isMailFolder } from '../../mail/collection-names.ts';
-import type { SendingLimits } from '../../settings/transport-settings.ts';
 import type { ChangePort } from '../change-port.ts';
 import { planRefusal } from '../delivery/plan-delivery.ts';
 import { mailboxNotFound, mailboxOrProblem, planRenewal } from '../folders/plan-folders.ts';
@@ -18,7 +17,7 @@ import type { Account } from './accounts/account-facts.ts';
 import { type DirectoryAliases, directoryAliases } from './accounts/directory-aliases.ts';
 import { type Identities, StoredIdentities } from './accounts/identities.ts';
 import { type MailboxAccess, StoredAccess } from './accounts/mailbox-access.ts';
-import { isLockedByOperator, limitedAddresses, planSending, type SendingVerdict } from './accounts/plan-account.ts';
+import { isLockedByOperator, limitedAddresses } from './accounts/plan-account.ts';
 import { type SenderAccounts, senderAccounts } from './accounts/sender-accounts.ts';
 import { type AddressChange, listEntriesOf } from './address-changes.ts';
 import { type AddressClaims, StoredClaims } from './address-claims.ts';
@@ -65,8 +64,6 @@ export interface Recipients {
   accountsVersion(): number;
   /** A locked mailbox still receives mail. Problem('MailboxNotFound') */
   setLocked(mailboxId: number, isLocked: boolean): Promise<void>;
-  /** Counts recipients in other domains, if the limits have room for them. */
-  countSent(mailboxId: number, recipients: number, limits: SendingLimits): Promise<SendingVerdict>;
   /** The unlocked accounts that have recently exceeded their sending limits. */
   limitedAddresses(): readonly string[];
 
@@ -182,15 +179,6 @@ export class StoredRecipients implements Recipients {
 
   account(mailboxId: number): Account {
     return this.#queries.accounts.of(mailboxId);
-  }
-
-  countSent(mailboxId: number, recipients: number, limits: SendingLimits): Promise<SendingVerdict> {
-    return this.#port.change((state) => {
-      mailboxOrProblem(state, mailboxId);
-      const { facts, verdict } = planSending(state, mailboxId, recipients, limits);
-      if (facts.length > 0) this.#port.record(facts);
-      return verdict;
-    });
   }
 
   limitedAddresses(): readonly string[] {

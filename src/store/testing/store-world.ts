@@ -1,11 +1,13 @@
 /** An in-memory storage group with its journal, packs and clock, and helpers to rebuild it as another copy would. */
 
+import { randomUUID } from 'node:crypto';
 import { assert, present } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure/structure-codec.ts';
 import { printTraceHeader, traceFields } from '../../mail/transit/trace-header.ts';
+import type { SendingLimits } from '../../settings/transport-settings.ts';
 import type { PieceSizes } from '../bodies/large-messages.ts';
 import { PLACE_COLUMNS, placeOf } from '../bodies/pack-entry.ts';
 import { Packs } from '../bodies/packs.ts';
@@ -14,6 +16,7 @@ import { digestApplied } from '../digest.ts';
 import type { Delivery } from '../mail-store.ts';
 import type { Folder, Mailbox, NewMessage } from '../mail-types.ts';
 import { Replayer } from '../replay.ts';
+import { planSession } from '../sign-in/plan-sign-in.ts';
 import type { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from './memory-journal.ts';
 import { MemoryPacks } from './memory-packs.ts';
@@ -129,4 +132,18 @@ export function newDelivery(id: number, recipients: readonly string[], rest: Par
     structure: encodeStructure(parseMessage(bytes)),
     ...rest,
   };
+}
+
+/** Counts a new message with this many recipients in other domains against the account's sending limits. */
+export function countSent({ recipients }: StorageGroup, mailboxId: number, count: number, limits: SendingLimits) {
+  const submission = { deliveryId: randomUUID(), otherRecipients: count };
+  return recipients.sending.count(mailboxId, { messageKey: '', recipients: [], submission }, limits);
+}
+
+/** Begins a web session of the owner, and returns its hash. */
+export async function beginSession({ recipients }: StorageGroup, mailboxId: number): Promise<string> {
+  const origin = { method: 'password', proof: '', isVerified: false, remoteAddress: '192.0.2.1' } as const;
+  const login = { ...origin, hash: randomUUID(), isRequired: false, pageGeneration: 0 };
+  await recipients.signIn.change((state) => planSession(state, mailboxId, login));
+  return login.hash;
 }

@@ -26,7 +26,6 @@ type RestoreOrder = RequestOf<typeof transferMethods.restoreMailbox>;
 const WAIT_FOR_ACTIVE_MS = 5_000;
 
 export class Cluster extends FakeCluster {
-  override formatLevel: number;
   /** By path: the log of one storage group up to the backup. */
   readonly backups = new Map<string, readonly StoredRecord[]>();
   /** The host that runs a move crashes before it sends a request of this method. */
@@ -37,12 +36,11 @@ export class Cluster extends FakeCluster {
   readonly #groups: readonly HostedGroup[];
   readonly #clock: Clock;
 
-  constructor(groups: readonly HostedGroup[], clock: Clock, formatLevel: number) {
+  constructor(groups: readonly HostedGroup[], clock: Clock) {
     super();
     this.#groups = groups;
     this.#clock = clock;
     this.finders = groups.map(({ copies }) => copies.finder('service'));
-    this.formatLevel = formatLevel;
     this.acceptedDomains = CUSTOMERS;
     this.described = { acceptedDomains: CUSTOMERS };
     const node = { incarnation: 1, lease: 1, formats: { ...formatRange, software: 'this' } };
@@ -56,14 +54,6 @@ export class Cluster extends FakeCluster {
       this.#groups.find(({ name }) => name === storageGroup),
       `${storageGroup} exists`,
     );
-  }
-
-  /** A new format level takes effect with a new epoch. */
-  override async changeRegister(change: Parameters<FakeCluster['changeRegister']>[0]): Promise<boolean> {
-    const before = this.formatLevel;
-    const isChanged = await super.changeRegister(change);
-    if (this.formatLevel !== before) for (const group of this.#groups) await group.failOver();
-    return isChanged;
   }
 
   override async copyReports(): Promise<readonly CopyReport[]> {

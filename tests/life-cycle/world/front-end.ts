@@ -79,7 +79,6 @@ export class FrontEnd {
       track: (event) => this.tracked.push(event),
       returnKey: () => Buffer.alloc(32, 1),
       openFile: openMemoryFile,
-      formatLevel: () => this.#cluster.formatLevel,
       clock: this.#clock,
       random: this.#random,
       logger,

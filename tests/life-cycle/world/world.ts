@@ -3,7 +3,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Row } from '../../../src/admin/command.ts';
 import { execute } from '../../../src/admin/registry.ts';
-import { HIGHEST_LEVEL } from '../../../src/base/format-levels.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { ManualClock } from '../../../src/base/testing/manual-clock.ts';
 import { customersOf } from '../../../src/cluster/register/configuration/customers.ts';
@@ -48,11 +47,11 @@ export class World {
   readonly #turns = new SessionScheduler({ clock: this.clock, sliceMs: 1, yieldTurn: async () => undefined });
   #outboxIds = '';
 
-  constructor(formatLevel = HIGHEST_LEVEL) {
+  constructor() {
     const { clock, site } = this;
     const customers = () => this.cluster.customers();
     this.groups = STORAGE_GROUPS.map((name, seed) => new HostedGroup(name, { clock, site, customers, seed }));
-    this.cluster = new Cluster(this.groups, clock, formatLevel);
+    this.cluster = new Cluster(this.groups, clock);
     this.frontEnd = new FrontEnd(this.cluster, clock);
     this.dav = new DavClient({ finders: this.cluster.finders, clock, random: new SeededRandom(5) });
   }

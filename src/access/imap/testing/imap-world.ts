@@ -50,8 +50,6 @@ interface MadeWorld extends ImapWorld {
 interface WorldOptions {
   readonly commitsAtOnce?: boolean;
   readonly pieceSizes?: PieceSizes;
-  /** Has no effect. */
-  readonly formatLevel?: number;
 }
 
 export async function makeWorld(options: WorldOptions = {}): Promise<MadeWorld> {

@@ -4,7 +4,7 @@ import { HOUR_MS } from '../../../base/units.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
 import { noSendingLimits } from '../../../settings/transport-settings.ts';
 import { digestApplied } from '../../digest.ts';
-import { makeMailbox, makeWorld, rebuild } from '../../testing/store-world.ts';
+import { countSent, makeMailbox, makeWorld, rebuild } from '../../testing/store-world.ts';
 
 const LIMITS = { recipientsPerHour: 10, recipientsPerDay: 15 };
 
@@ -13,7 +13,7 @@ test('sending limits: an account reaches them: it waits for the hour, then for t
   const { store, clock, journal } = world;
   const anna = (await makeMailbox(store, 'anna@example.test')).mailbox.id;
   const bo = (await makeMailbox(store, 'bo@example.test')).mailbox.id;
-  const send = (recipients: number, id = anna) => store.recipients.countSent(id, recipients, LIMITS);
+  const send = (recipients: number, id = anna) => countSent(store, id, recipients, LIMITS);
   assert.deepEqual(await Promise.all([send(6), send(6), send(4), send(10, bo)]), [
     'allowed',
     'later',
@@ -31,7 +31,7 @@ test('sending limits: an account reaches them: it waits for the hour, then for t
   assert.deepEqual(store.recipients.limitedAddresses(), [], 'a lock answers the alert');
   clock.nowMs += 25 * HOUR_MS;
   assert.equal(await send(10), 'allowed');
-  assert.equal(await store.recipients.countSent(anna, 999, { recipientsPerHour: 0, recipientsPerDay: 0 }), 'allowed');
+  assert.equal(await countSent(store, anna, 999, { recipientsPerHour: 0, recipientsPerDay: 0 }), 'allowed');
   assert.equal(rebuild(world).digest, digestApplied(world.database).sha256);
 });
 
@@ -39,7 +39,7 @@ test('sending limits: a mailbox has its own: they go before those of all, one by
   const world = makeWorld();
   const { store, journal } = world;
   const news = (await makeMailbox(store, 'news@example.test')).mailbox.id;
-  const send = (recipients: number, limits = LIMITS) => store.recipients.countSent(news, recipients, limits);
+  const send = (recipients: number, limits = LIMITS) => countSent(store, news, recipients, limits);
   await store.settings.set(news, { recipientsPerHour: 100 });
   assert.deepEqual([await send(16), await send(12)], ['too-many', 'allowed'], 'the day is still that of all');
   await store.settings.set(news, { recipientsPerDay: UNLIMITED });

@@ -6,6 +6,7 @@ import { call } from '../../../base/wire/method.ts';
 import { emptyContact } from '../../../contacts/contact-schema.ts';
 import { asOwner, ownerMethods } from '../../../copy-api/accounts/owner-methods.ts';
 import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
+import { sessionHash } from '../../../directory/sign-in/tokens.ts';
 import { PASSWORD } from '../../../directory/testing/login-world.ts';
 import { FLAG_DELETED } from '../../../mail/flags.ts';
 import { parseMessage } from '../../../mail/message/mime.ts';
@@ -161,7 +162,7 @@ test('self-service: the address passes to somebody else: the session stays with 
   );
 
   const { rpc } = groups[0]?.finder.active() ?? assert.fail();
-  const owner = { guid: anna.guid, phc: anna.credential?.split(' ')[0] ?? '' };
+  const owner = { guid: anna.guid, phc: null, session: sessionHash(session) };
   const wrapped = (method: string) => call(rpc, asOwner, { owner, method, question: { address: ANNA } });
   assert.match(String(await done(wrapped(ownerMethods.mailbox.name))), /"address":"berg@/);
   for (const method of [recipientMethods.mailboxPage.name, 'remove-mailbox', 'set-limits', 'as-owner'])
