@@ -62,7 +62,7 @@ export function demoSpecification(basePort: number, shape: DemoShape): ClusterSp
         address,
         ...(shape.hasStandby === true && index === nodes.length - 1 ? { standby: STANDBY_LAG } : {}),
       })),
-      { ...HUB, roles: witness === 'share' ? ['hub', 'access', 'witness'] : ['hub', 'access'] },
+      { ...HUB, roles: witness === 'process' ? ['hub', 'access'] : ['hub', 'access', 'witness'] },
       ...(witness === 'process' ? [WITNESS_HOST] : []),
     ],
     networks: [

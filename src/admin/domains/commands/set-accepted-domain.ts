@@ -7,7 +7,7 @@ import { declareCommand } from '../../command.ts';
 import { domainType } from '../../mailflow/mailflow-parameters.ts';
 import { setDomainType } from '../../mailflow/relay-domains.ts';
 import { lineOfText } from '../../parameters/schemas.ts';
-import { givenSettings, settingParameters } from '../../parameters/setting-parameters.ts';
+import { allowedSettings, givenSettings, settingParameters } from '../../parameters/setting-parameters.ts';
 import { domainRefused, knownDomain } from '../accepted-domains.ts';
 import { changeCustomer } from '../domain-customers.ts';
 import { changeLimits, domainLimitSettings } from '../domain-limits.ts';
@@ -53,7 +53,8 @@ export const setAcceptedDomain = declareCommand({
     { line: 'Set-AcceptedDomain example.org -Customer Example', what: "Joins it to that customer's other domains." },
   ],
   handler: async (context, { Identity: wanted, DomainType: type, Customer: customer, ...given }) => {
-    const limits = givenSettings(domainLimitSettings, given);
+    const wished = givenSettings(domainLimitSettings, given);
+    const limits = allowedSettings(await context.register(), domainLimitSettings, wished, `Cannot change ${wanted}`);
     const hasLimits = Object.keys(limits).length > 0;
     if (type === undefined && customer === undefined && !hasLimits)
       throw new Problem(

@@ -4,7 +4,12 @@ import { recipientMethods } from '../../../copy-api/recipients/recipient-methods
 import { protocolSettings } from '../../../settings/protocol-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { mailboxIdentity } from '../../parameters/schemas.ts';
-import { givenSettings, nothingGiven, settingParameters } from '../../parameters/setting-parameters.ts';
+import {
+  allowedSettings,
+  givenSettings,
+  nothingGiven,
+  settingParameters,
+} from '../../parameters/setting-parameters.ts';
 import { findMailbox } from '../mailboxes.ts';
 
 export const setCasMailbox = declareCommand({
@@ -27,8 +32,9 @@ export const setCasMailbox = declareCommand({
     const { group, mailbox } = await findMailbox(context, identity);
     const { guid, address } = mailbox;
     const cannot = `Cannot change the protocols of ${address}`;
-    const settings = givenSettings(protocolSettings, given);
-    if (Object.keys(settings).length === 0) throw nothingGiven(cannot, 'See Get-Help Set-CASMailbox');
+    const wished = givenSettings(protocolSettings, given);
+    if (Object.keys(wished).length === 0) throw nothingGiven(cannot, 'See Get-Help Set-CASMailbox');
+    const settings = allowedSettings(await context.register(), protocolSettings, wished, cannot);
     await context.askActiveCopy(group.name, recipientMethods.setProtocols, { guid, address, settings });
   },
 });

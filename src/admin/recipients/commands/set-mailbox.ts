@@ -195,9 +195,10 @@ async function settingParts(
   given: Pick<GivenAccount, 'Type'>,
 ): Promise<ChangeParts> {
   const { address } = mailbox;
-  const limits = givenSettings(limitSettings, given);
+  const [document, cannot] = [await context.register(), `Cannot change ${address}`];
+  const limits = allowedSettings(document, limitSettings, givenSettings(limitSettings, given), cannot);
   const wished = { ...limitsAfterConversion(mailbox, given.Type), ...givenSettings(mailboxSettings, given) };
-  const settings = allowedSettings(await context.register(), mailboxSettings, wished, `Cannot change ${address}`);
+  const settings = allowedSettings(document, mailboxSettings, wished, cannot);
   const within = limits.storageBytes === undefined ? {} : await domainCapacityFor(context, group, address);
   return {
     ...(Object.keys(limits).length > 0 && { limits: { address, limits, ...within } }),

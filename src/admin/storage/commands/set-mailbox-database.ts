@@ -49,7 +49,8 @@ export const setMailboxDatabase = declareCommand({
     const document = await context.register();
     const group = findStorageGroup(document, identity);
     const cannot = `Cannot change how ${group.identity} takes new mailboxes`;
-    const [limits, wanted] = [givenSettings(defaults, given), givenSettings(provisioningSettings, given)];
+    const [wantedLimits, wanted] = [givenSettings(defaults, given), givenSettings(provisioningSettings, given)];
+    const limits = allowedSettings(document, defaults, wantedLimits, `Cannot set quotas for ${group.identity}`);
     const provisioning = allowedSettings(document, provisioningSettings, wanted, cannot);
     if (provisioning.targetMailboxes === 0 || provisioning.targetBytes === 0)
       throw new Problem(

@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { storageGroupsOf } from '../../admin/objects.ts';
+import { migrateReferences } from '../../admin/recipients/reference-migration.ts';
+import { GROUP } from '../../admin/testing/fake-cluster.ts';
+import { hostingWorld } from '../../admin/testing/hosting-world.ts';
 import { Problem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { encodeBody } from '../../base/wire/method.ts';
@@ -14,10 +18,6 @@ import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../store/testing/memory-packs.ts';
 import { mountStore } from '../../store/testing/mount-store.ts';
 import { SIGNATURE, TestClock } from '../../store/testing/store-world.ts';
-import { storageGroupsOf } from '../objects.ts';
-import { GROUP } from '../testing/fake-cluster.ts';
-import { hostingWorld } from '../testing/hosting-world.ts';
-import { migrateReferences } from './reference-migration.ts';
 
 const [ANNA, TEAM, FRIEND] = ['anna@own.test', 'team@own.test', 'friend@far.test'];
 const [CY, DORA, INFO] = ['cy@own.test', 'dora@own.test', 'info@own.test'];
