@@ -93,7 +93,16 @@ test('registry: every row that a command returns has exactly its columns', async
   cluster.copyAnswers['passkeys'] = [{ id: 'a', name: 'Phone', site: 'example.test', publicKey: 'b', createdMs: 1 }];
   cluster.copyAnswers['get-limits'] = { retentionMs: null, warningBytes: null, storageBytes: null, messages: null };
   cluster.copyAnswers['deleted-items'] = [
-    { folderId: 1, uid: 1, folderName: 'x', internalDateMs: 0, sizeBytes: 1, removedMs: 0, subject: null },
+    {
+      folderId: 1,
+      uid: 1,
+      folderName: 'x',
+      internalDateMs: 0,
+      sizeBytes: 1,
+      removedMs: 0,
+      subject: null,
+      shown: { subject: '', from: '' },
+    },
   ];
   cluster.copyAnswers['send-connectors'] = [
     {

@@ -23,7 +23,7 @@ function clusterWithThreeOfEach(): FakeCluster {
   const item = { folderId: 1, folderName: 'INBOX', internalDateMs: 0, sizeBytes: 1, removedMs: 0, subject: null };
   const message = { sender: 'anna@example.test', acceptedMs: 0, sizeBytes: 1, recipients: [] };
   cluster.copyAnswers['groups'] = people.map((each) => ({ ...each, otherAddresses: [], members: 0 }));
-  cluster.copyAnswers['deleted-items'] = [1, 2, 3].map((uid) => ({ ...item, uid }));
+  cluster.copyAnswers['deleted-items'] = [1, 2, 3].map((uid) => ({ ...item, uid, shown: { subject: '', from: '' } }));
   cluster.copyAnswers['outgoing-messages'] = ['1', '2', '3'].map((id) => ({ ...message, id }));
   const entries = people.map(({ address }) => ({ type: 'Forwarding', mailbox: address, name: 'x@far.test' }));
   cluster.copyAnswers['external-forwardings'] = { entries, next: null };

@@ -1,6 +1,6 @@
 /**
- * The format levels at which this version runs, and the formats that need the higher one. A cluster writes nothing above
- * the level in its register, because a host of the previous release could not read it
+ * The format levels at which this version runs, and the formats that need the higher one. A cluster writes nothing
+ * above the level in its register, because a host of the previous release could not read it
  * (cluster/register/format-level.ts).
  */
 
@@ -9,6 +9,9 @@ export const FIRST_LEVEL = 1;
 
 /** The level of the last release. This version runs at it during a rolling upgrade, and lifts older clusters. */
 export const PREVIOUS_LEVEL = 9;
+
+/** The level of a host that states none when it connects, as version 0.5.0 does. No older one is served. */
+export const UNSTATED_LEVEL = 9;
 
 /** The level of this version. The lower levels are released, and never change. */
 export const HIGHEST_LEVEL = 10;

@@ -208,7 +208,10 @@ test('references: the operator gives a target to another customer: its first cus
   assert.deepEqual(await members(), []);
 });
 
-/** The rows of an old release name recipients by address. Cy is renamed, Dora is removed, and nobody has the address of a third member any more. */
+/**
+ * The rows of an old release name recipients by address. Cy is renamed, Dora is removed, and nobody has the address of
+ * a third member any more.
+ */
 async function upgraded(t: TestContext) {
   const story = await begin(t);
   const { world, run, create } = story;

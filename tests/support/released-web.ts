@@ -63,12 +63,17 @@ async function sync(demo: Demo, user: string, path: string, token: string): Prom
 async function assertCollection(demo: Demo, path: string, expected: Collection, maySkip: boolean): Promise<void> {
   const { login, objects, syncToken } = expected;
   assert.deepEqual(await sync(demo, login, path, ''), Object.keys(objects).sort());
-  for (const [objectPath, object] of Object.entries(objects)) {
-    const { etag, bytes } = await send(demo, login, 'GET', objectPath);
-    assert.deepEqual({ etag, sha256: sha256Of(bytes) }, object, objectPath);
-  }
   const changed = await sync(demo, login, path, syncToken);
-  if (!(maySkip && changed === 'refused')) assert.deepEqual(changed, [], path);
+  const meetings: string[] = [];
+  for (const [objectPath, object] of Object.entries(objects)) {
+    const { etag, bytes, text } = await send(demo, login, 'GET', objectPath);
+    // After a restore, all meetings are compared in the background, and an attendee learns the answers of the others.
+    const unanswered = Buffer.from(text.replaceAll('PARTSTAT=ACCEPTED', 'PARTSTAT=NEEDS-ACTION'));
+    if (maySkip && text !== String(unanswered) && sha256Of(unanswered) === object.sha256) meetings.push(objectPath);
+    else assert.deepEqual({ etag, sha256: sha256Of(bytes) }, object, objectPath);
+  }
+  if (maySkip && changed === 'refused') return;
+  assert.ok(changed !== 'refused' && changed.every((each) => meetings.includes(each)), `${path}: ${changed}`);
 }
 
 async function assertEmails(demo: Demo, user: string, expected: Emails, maySkip: boolean): Promise<void> {

@@ -17,6 +17,7 @@ const EXEMPT: Readonly<Record<string, string>> = {
   'src/jmap/front/state-stream.ts': 'it runs every 30 s for one client, and all clients at once would be a burst',
   'src/mailbox/account/download.ts': 'it runs only during a download',
   'src/platform/archive/progress-limit.ts': 'a timeout of one transfer',
+  'src/platform/network/channels/tls-network.ts': 'it runs only during a rolling upgrade',
   'src/processes/copy/content-index-thread.ts': 'it runs only while the index has work',
   'src/processes/hub/queue-scrub.ts': 'it paces a rare scrub',
   'src/service/supervision/host-front-ends.ts': 'it polls only during the start',

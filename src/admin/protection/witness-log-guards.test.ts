@@ -27,7 +27,7 @@ test('Set-Cluster -WitnessLog: on and off: Get-Cluster shows it', async () => {
   assert.equal(cluster.progress.at(-1), 'hub1 can keep logs (10 GiB of room left)');
 });
 
-test('Set-Cluster -WitnessLog: no witness host: it is turned on, says how to add one, and fails no check', async () => {
+test('Set-Cluster -WitnessLog: no witness host: it is turned on, says how to add one, and fails a check until it is turned off', async () => {
   const cluster = pairWithKeeper();
   turnLogsOff(cluster);
   const reports = (await cluster.hostReports()).map((host) => ({
@@ -38,7 +38,10 @@ test('Set-Cluster -WitnessLog: no witness host: it is turned on, says how to add
   await run(cluster, 'Set-Cluster', { WitnessLog: true });
   assert.match(cluster.progress.at(-1) ?? '', /^Warning: no host has the role witness.*file share.*--roles witness/);
   assert.equal((await run(cluster, 'Get-StorageGroup')).rows[0]?.['WitnessLog'], 'NoKeeper');
-  assert.deepEqual((await run(cluster, 'Test-ReplicationHealth', { Quiet: true })).rows, []);
+  const failed = async () => (await run(cluster, 'Test-ReplicationHealth', { Quiet: true })).rows;
+  assert.partialDeepStrictEqual(await failed(), [{ Check: 'WitnessLog' }]);
+  await run(cluster, 'Set-Cluster', { WitnessLog: false });
+  assert.deepEqual(await failed(), []);
 });
 
 test("a dead owner's mail is in the witness log: no command discards the log, its keeper or its holder", async () => {

@@ -170,6 +170,8 @@ export class FakeCluster implements AdminContext {
   };
   nodes: RegisterDocument['nodes'] = {};
   formatLevel: number | undefined = HIGHEST_LEVEL;
+  /** Real handlers answer the requests to copies. */
+  hasStores = false;
   secretsKeyId: string | undefined = 'a key';
   evicted: readonly string[] = [];
   places: RegisterDocument['places'];
@@ -408,7 +410,8 @@ export class FakeCluster implements AdminContext {
   askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, request: Q): Promise<A> {
     return asOnTheWire(method, request, async (body) => {
       const { name } = method;
-      if (!/^(named-mailboxes|mailbox-page)$/.test(name)) return this.answerCopy(storageGroup, name, body);
+      if (this.hasStores || !/^(named-mailboxes|mailbox-page)$/.test(name))
+        return this.answerCopy(storageGroup, name, body);
       // A test supplies all mailboxes. They fit on one page, and the caller picks those that it has named.
       const mailboxes = (await this.answerCopy(storageGroup, 'list-mailboxes', {})) as readonly unknown[];
       return name === 'mailbox-page' ? { mailboxes, next: null, total: mailboxes.length } : mailboxes;

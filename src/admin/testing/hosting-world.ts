@@ -17,6 +17,7 @@ export function hostingWorld() {
   const [first, second] = [1, 2].map((seed) => makeWorld({ seed }).store);
   const stores = { first: present(first, 'the first'), second: present(second, 'the second') };
   const handlers = { first: handlersOver(stores.first), second: handlersOver(stores.second) };
+  cluster.hasStores = true;
   cluster.answerCopy = async (group, method, body) => {
     // The stores have no calendar service.
     if (method === davMethods.announceRemoval.name) return { meetings: 0 };

@@ -41,7 +41,7 @@ export interface DeliveryTrace {
   /**
    * The GUID of the account that logged in to submit the message; for a delegate, the delegate's own. It stays with the
    * message through groups, forwardings and redirects (see also responseTrace). Absent without a login, and in mail
-   * that was stored before format level 7.
+   * that an early release has stored.
    */
   readonly submitter?: string | undefined;
   /** For submitted mail: the mailbox or group that had the envelope sender's address then. */

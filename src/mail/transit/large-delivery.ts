@@ -105,12 +105,3 @@ export function readAnnouncement(encoded: Buffer, readerOf: (sizeBytes: number) 
   const { sizeBytes, ...delivery } = decodeAnnouncedDelivery(encoded.subarray(4));
   return { ...delivery, remote: { sizeBytes, crc32: encoded.readUInt32LE(0), read: readerOf(sizeBytes) } };
 }
-
-/** Returns the delivery with its whole message in memory. Throws the Problems of Pieces. */
-export async function buffered<T extends Pick<Delivery, 'bytes' | 'remote'>>(
-  message: T,
-  yieldTurn: YieldTurn,
-): Promise<T> {
-  const { remote } = message;
-  return remote === undefined ? message : { ...message, bytes: await wholeOf(remote, yieldTurn), remote: undefined };
-}

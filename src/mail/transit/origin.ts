@@ -15,7 +15,7 @@ export type Origin = (typeof origins)[number];
 /** As transport/reception/trace.ts writes it. A client cannot forge it, because its HELO name has no space. */
 const LOGIN = /^(from \S* \(\[[^\]]*\]), logged in as ([^()\n]*)(?=\))/;
 
-/** For a trace without an origin, such as one stored before format level 7, the Received field decides. */
+/** For a trace without an origin, such as one that an early release has stored, the Received field decides. */
 export function originOf({
   origin,
   received,

@@ -131,7 +131,7 @@ test('web request: an unknown authority or another name, also behind a proxy: it
 test('web request: direct, with a body in pieces and any header value: arrives whole, and bypasses the proxy', async (t) => {
   const server = https.createServer(identity, (request, response) => {
     const { 'content-length': length, 'deliver-to': to } = request.headers;
-    response.write(Buffer.from(`${length} ${to} `, 'latin1'));
+    response.write(Buffer.from(`${length} ${String(to)} `, 'latin1'));
     request.pipe(response);
   });
   const [port, { address, targets }] = await Promise.all([listenOnLoopback(t, server), tunnelProxy(t)]);

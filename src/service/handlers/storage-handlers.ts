@@ -97,7 +97,7 @@ async function seedCopy(parts: HandlerParts, request: RequestOf<typeof storageMe
   const isInUse = member(group.suspended, own) === undefined && copies.view(storageGroup, own)?.failedMessage === null;
   if (isInUse && !deleteExistingFiles)
     throw refused('it is in use. Suspend it first with Suspend-StorageGroupCopy, or give -DeleteExistingFiles.');
-  const { maxBytesPerSecond, network = null, fromArchive = false } = request;
+  const { maxBytesPerSecond, network, fromArchive = false } = request;
   const copy = await copies.whenOpen(storageGroup, version, own);
   await copy.seed({ source, maxBytesPerSecond, keepLog: false, network, fromArchive }, onProgress);
   if (!manualResume) await setSuspended(parts, storageGroup, own, null);

@@ -15,6 +15,7 @@ import { settingsMethods } from '../../copy-api/mailflow/settings-methods.ts';
 import { policyDigest } from '../../mail/policy/policy-part.ts';
 import { noTracking } from '../../mail/transit/tracking.ts';
 import { settingsHandlers } from '../../mailbox/handlers/settings-handlers.ts';
+import { MIGRATIONS } from '../../store/database/migrations.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, rebuild, type World } from '../../store/testing/store-world.ts';
 import { OrganisationSync } from './organisation-sync.ts';
@@ -39,11 +40,11 @@ class Organisation {
   readonly #keeper: OrganisationSync;
   #epoch = 0;
 
-  constructor(formatLevel = 7) {
+  constructor() {
     const storageGroups = Object.fromEntries(NAMES.map((name) => [name, record]));
     const [server = '', serverRecord] = Object.entries(sample.clusteredMailboxServers)[0] ?? [];
     const clusteredMailboxServers = { [server]: { ...present(serverRecord, 'It has one'), storageGroups: NAMES } };
-    this.document = { ...sample, formatLevel, storageGroups, clusteredMailboxServers };
+    this.document = { ...sample, storageGroups, clusteredMailboxServers };
     for (const name of NAMES) this.#open(name);
     const ask = this.ask.bind(this);
     const changeRegister: AdminContext['changeRegister'] = async (change) => {
@@ -100,15 +101,10 @@ class Organisation {
   /** A takeover, or a restore, that leaves it without its last records. */
   lose(name: string, records: number): void {
     const { journal, ...world } = this.#world(name);
-    journal.records.splice(Math.max(0, journal.records.length - records));
+    journal.records.splice(Math.max(MIGRATIONS.length, journal.records.length - records));
     const { database } = rebuild({ ...world, journal });
     database.commit();
     this.#open(name, database.connection.serialize()).journal.records.push(...journal.records);
-  }
-
-  raise(): void {
-    this.document = { ...this.document, formatLevel: 7 };
-    for (const name of NAMES) this.lose(name, 0);
   }
 
   /** The node looks at the register for long enough. */
@@ -194,15 +190,11 @@ test('organisation: the home has lost the last change: it comes back from the ot
 });
 
 test('organisation: an upgrade: what the storage groups have is merged, and each difference is said', async () => {
-  const org = new Organisation(6);
-  await org.set('all');
+  const org = new Organisation();
+  for (const name of NAMES) await org.ask(name, settingsMethods.setSendConnector, connector('all'));
   await org.ask('B', settingsMethods.setSendConnector, connector('half'));
   await org.ask('A', settingsMethods.setSendConnector, connector('changed', '.new'));
   for (const name of ['B', 'C']) await org.ask(name, settingsMethods.setSendConnector, connector('changed', '.old'));
-  org.mount('C', false);
-  await assert.rejects(org.set('refused'), { code: 'NotActive' });
-  org.mount('C', true);
-  org.raise();
   await spreadOrganisation(org.context);
   assert.deepEqual([...new Set(org.connectors)], ['all,changed.new,half']);
   assert.deepEqual(org.said, [
@@ -253,7 +245,7 @@ test('organisation: logs end within a change of the policy, or the register goes
     [6, 6, 6],
   ]) {
     for (const published of [0, 1, 2]) {
-      const org = new Organisation(8);
+      const org = new Organisation();
       const documents = [org.document];
       for (const value of ['1', '2']) {
         await org.setPolicy(value);

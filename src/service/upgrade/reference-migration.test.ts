@@ -57,7 +57,7 @@ async function upgraded() {
     ...oldRecipient(ANNA_ID, ANNA, [INFO]),
     ...oldRecipient(TEAM_ID, TEAM, [CY, DORA, INFO, FRIEND]),
   ]);
-  const [handlers, answerSecond] = [handlersOver(old), cluster.answerCopy];
+  const [handlers, answerSecond] = [handlersOver(old), cluster.answerCopy.bind(cluster)];
   const state = { isSecondOffline: false };
   cluster.answerCopy = async (group, method, body) => {
     if (group === GROUP) return JSON.parse(String(await handlers[method]?.(encodeBody(body), 'node1')) || '{}');

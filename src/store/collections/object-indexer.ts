@@ -1,6 +1,6 @@
 /**
  * Stores the index entries of messages that no change of a collection has indexed (collection-index.ts): those from
- * before the table's format level, and those that a move, an undelete or a repair has brought. No reader waits for it.
+ * before the table existed, and those that a move, an undelete or a repair has brought. No reader waits for it.
  * Each step is one record, so copies stay equal and an interruption does no harm.
  */
 import { isProblem } from '../../base/problem.ts';

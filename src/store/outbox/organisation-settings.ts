@@ -1,7 +1,7 @@
 /**
  * One storage group's copy of the organisation's settings: connectors, keys, the directory and held queues. Passwords
- * in it have the same protection as the mail. From format level 7 it has a version, by which all storage groups are
- * synchronised (service/organisation/organisation-sync.ts).
+ * in it have the same protection as the mail. It has a version, by which all storage groups are synchronised
+ * (service/organisation/organisation-sync.ts).
  */
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { KIB } from '../../base/units.ts';

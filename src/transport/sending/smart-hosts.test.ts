@@ -118,9 +118,12 @@ async function provider(t: TestContext, tokenLength: number) {
     },
   });
   const requestToken: SendWebRequest = async ({ body }) => {
-    const error = { error: 'invalid_client', error_description: `AADSTS7000215: ${SECRET} is wrong.\r\n${body}` };
+    const error = {
+      error: 'invalid_client',
+      error_description: `AADSTS7000215: ${SECRET} is wrong.\r\n${body as string}`,
+    };
     if (state.fails) return { status: 401, headers: {}, text: JSON.stringify(error) };
-    const token = String(state.forms.push(String(body))).repeat(tokenLength);
+    const token = String(state.forms.push(body as string)).repeat(tokenLength);
     return { status: 200, headers: {}, text: JSON.stringify({ access_token: token, expires_in: 3_600 }) };
   };
   const clock = { ...realClock, monotonicMs: () => realClock.monotonicMs() + state.skewMs };

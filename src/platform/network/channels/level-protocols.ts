@@ -6,14 +6,12 @@
  * the register why it is shut out.
  */
 import type { TLSSocket } from 'node:tls';
-import { HIGHEST_LEVEL, PREVIOUS_LEVEL } from '../../../base/format-levels.ts';
+import { HIGHEST_LEVEL, PREVIOUS_LEVEL, UNSTATED_LEVEL } from '../../../base/format-levels.ts';
 import type { EndpointName } from '../../../base/wire/network.ts';
 
 const PREFIX = 'holdfast-level-';
 /** The server picks the first that the caller offers too. */
 const PROTOCOLS = [HIGHEST_LEVEL, PREVIOUS_LEVEL].map((level) => `${PREFIX}${level}`);
-/** Version 0.5.0 states no level. No older version is left in a cluster that this one serves (Set-ClusterVersion). */
-const UNSTATED_LEVEL = 9;
 
 function statesLevel(endpoint: EndpointName): boolean {
   return !/^[^/]*\/cluster$/.test(endpoint);

@@ -37,7 +37,7 @@ class TwoSenders {
     this.#senders[host] = Math.max(...this.#senders) + 1;
   }
 
-  /** The batches that a restore to their time misses, among those that the archive had passed before the first error. */
+  /** The batches that a restore to their time misses, of those that the archive passed before the first error. */
   missedPoints(): number[] {
     const points = this.earlyTimes.slice(0, -1);
     return points.flatMap((sentMs, index) => (this.lastBatchAt(sentMs + 10_000) === index ? [] : [index]));

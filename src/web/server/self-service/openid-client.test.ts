@@ -21,7 +21,7 @@ async function start(t: TestContext, users: Record<string, object>, peculiaritie
     const { url, method, headers = {}, body = null } = request;
     const intercepted = peculiarities.intercept?.(request);
     if (intercepted !== undefined) return intercepted;
-    const response = await fetch(url, { method, headers, body: body && String(body) });
+    const response = await fetch(url, { method, headers, body: body as string });
     return { status: response.status, headers: Object.fromEntries(response.headers), text: await response.text() };
   });
   const configure = async (change: Partial<OpenIdProvider> | null) => {
@@ -111,7 +111,7 @@ test('OpenID Connect: a provider that does not unescape Basic credentials: takes
     const client = { clientId: '1-a.apps.example.test', clientSecret };
     const bodies: string[] = [];
     const intercept = ({ headers, body }: WebRequest) => {
-      if (body !== undefined) bodies.push(String(body));
+      if (body !== undefined) bodies.push(body as string);
       const [, basic] = headers?.['authorization']?.split('Basic ') ?? [];
       return basic && atob(basic) !== `${client.clientId}:${clientSecret}` ? refusal('invalid_client') : undefined;
     };

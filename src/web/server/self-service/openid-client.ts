@@ -157,7 +157,7 @@ function withoutBasic(request: WebRequest, { status, text }: WebResponse): WebRe
   const { authorization = '', ...headers } = request.headers ?? {};
   if (!authorization.startsWith('Basic ') || !(status === 401 || text.includes('"invalid_client"'))) return undefined;
   const [id, secret] = atob(authorization.slice('Basic '.length)).split(':');
-  if (!`${id}${secret}`.includes('%')) return undefined;
+  if (!`${id}${secret}`.includes('%') || typeof request.body !== 'string') return undefined;
   return { ...request, headers, body: `${request.body}&client_id=${id}&client_secret=${secret}` };
 }
 
