@@ -73,7 +73,7 @@ async function assertCollection(demo: Demo, path: string, expected: Collection, 
     else assert.deepEqual({ etag, sha256: sha256Of(bytes) }, object, objectPath);
   }
   if (maySkip && changed === 'refused') return;
-  assert.ok(changed !== 'refused' && changed.every((each) => meetings.includes(each)), `${path}: ${changed}`);
+  assert.ok(changed !== 'refused' && changed.every((each) => meetings.includes(each)), `${path}: ${String(changed)}`);
 }
 
 async function assertEmails(demo: Demo, user: string, expected: Emails, maySkip: boolean): Promise<void> {

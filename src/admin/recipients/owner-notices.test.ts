@@ -5,6 +5,7 @@ import { encodeBody } from '../../base/wire/method.ts';
 import { moveMailbox } from '../../directory/testing/login-world.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
 import type { StorageGroup } from '../../store/storage-group.ts';
+import { beginSession } from '../../store/testing/store-world.ts';
 import { hostingWorld } from '../testing/hosting-world.ts';
 
 const [ANNA, BO, CARA] = ['anna@own.test', 'bo@own.test', 'cara@own.test'];
@@ -64,12 +65,13 @@ test('owner notices: a rehash, an imported script and a move: none', async () =>
 test("owner notices: the owner's own requests: name the self-service page", async () => {
   const { first, anna, request } = await story();
   await first.setCredential(anna.id, 'hash');
+  const session = await beginSession(first, anna.id);
   for (const [method, question] of Object.entries({
     'set-simple-rules': { forwarding: { isOn: true, to: [BO], keepsCopy: false } },
     'add-app-password': { name: 'Phone' },
     'add-passkey': { id: 'a', name: 'Key', site: 'own.test', publicKey: 'b' },
     'set-credential': { credential: 'another hash' },
   }))
-    await request('as-owner', { owner: { guid: anna.guid, phc: 'hash' }, method, question });
+    await request('as-owner', { owner: { guid: anna.guid, phc: 'hash', session }, method, question });
   assert.equal(inboxOf(first).filter((text) => text.includes('How: on the self-service page')).length, 4);
 });

@@ -170,7 +170,6 @@ export class FakeCluster implements AdminContext {
   };
   nodes: RegisterDocument['nodes'] = {};
   formatLevel: number | undefined = HIGHEST_LEVEL;
-  /** Real handlers answer the requests to copies. */
   hasStores = false;
   secretsKeyId: string | undefined = 'a key';
   evicted: readonly string[] = [];
@@ -402,9 +401,9 @@ export class FakeCluster implements AdminContext {
   /** Every user has a password unless the test says otherwise. A cluster without mailboxes has a postmaster. */
   #credentialOf(address: string): object {
     const isThere = this.mailboxes.length === 0 || this.mailboxes.some((mailbox) => mailbox.address === address);
-    return {
-      found: isThere ? { mailboxId: 1, address, phc: this.withoutPassword.has(address) ? null : '$hash' } : null,
-    };
+    const access = { guid: '1'.repeat(32), isShared: false, appPasswords: [], isOpen: false, generation: 0 };
+    const phc = this.withoutPassword.has(address) ? null : '$hash';
+    return { found: isThere ? { mailboxId: 1, address, phc, access } : null };
   }
 
   askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, request: Q): Promise<A> {

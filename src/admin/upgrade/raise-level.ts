@@ -1,5 +1,6 @@
 /** Raises the format level, for Set-ClusterVersion and for the service's automatic lift and finish. */
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { raiseFormatLevel } from '../../cluster/register/upgrade.ts';
 import type { AdminContext } from '../context.ts';
@@ -15,12 +16,14 @@ interface Terms {
 /** The caller has found no host behind. Returns whether this call raised the level, and reports what that changed. */
 export async function raiseLevel(context: AdminContext, { without, unless }: Terms = {}): Promise<boolean> {
   let notes: readonly string[] = [];
-  const isRaised = await context.changeRegister((document) => {
+  await context.changeRegister((document) => {
+    // A second attempt may find the first one decided, because another host has completed it. The notes still hold.
+    if (formatLevelOf(document) >= HIGHEST_LEVEL) return undefined;
     const raised = unless?.(document) === true ? undefined : raiseFormatLevel(document, without);
-    if (raised !== undefined) notes = notesOn(document, raised);
+    notes = raised === undefined ? [] : notesOn(document, raised);
     return raised;
   });
-  if (!isRaised) return false;
+  if (notes.length === 0) return false;
   upgradeSteps.publish('level');
   for (const note of notes) context.reportProgress(note);
   return true;

@@ -45,12 +45,12 @@ test('upgrade: protections that an administrator has turned off: stay off', () =
 });
 
 test('upgrade: it is finished: neither the hold nor a conversion is left, and it cannot be held again', () => {
-  let document = parseRegisterDocument(raiseFormatLevel(parseRegisterDocument(holdUpgrade(rolling(), true))));
+  let document = parseRegisterDocument(raiseFormatLevel(parseRegisterDocument(holdUpgrade(rolling()))));
   for (const name of conversions.toReversed()) {
     assert.equal(pendingConversions(document).at(-1), name);
     document = parseRegisterDocument(finishConversion(document, name));
     assert.equal(finishConversion(document, name), undefined);
   }
   assert.equal('upgrade' in document, false);
-  assert.equal(holdUpgrade(document, true), undefined);
+  assert.equal(holdUpgrade(document), undefined);
 });

@@ -39,10 +39,9 @@ export function raiseFormatLevel(document: RegisterDocument, without: readonly s
 }
 
 /** Undefined if nothing changes, or the level is raised already. */
-export function holdUpgrade(document: RegisterDocument, isHeld: boolean): Changed {
-  const { isHeld: wasHeld = false, ...others } = document.upgrade ?? {};
-  if (wasHeld === isHeld || formatLevelOf(document) >= HIGHEST_LEVEL) return undefined;
-  return withRecord(document, { ...others, ...(isHeld && { isHeld }) });
+export function holdUpgrade(document: RegisterDocument): Changed {
+  if (document.upgrade?.isHeld === true || formatLevelOf(document) >= HIGHEST_LEVEL) return undefined;
+  return withRecord(document, { ...document.upgrade, isHeld: true });
 }
 
 /** Records since when every host runs this version. Without `readyMs`, one of them does not. */

@@ -69,7 +69,7 @@ export class WebSessions {
     { authenticatedMs, ...origin }: SessionOrigin,
   ): Promise<{ token: string; next: NextStep }> {
     const { finders, random, accountPolicy } = this.#options;
-    const { guid, generation, phc, storageGroup } = account;
+    const { guid, generation = 0, phc, storageGroup } = account;
     const token = newSessionToken(guid, random, authenticatedMs);
     const proof = typeof origin.proof === 'string' ? origin.proof : phc === null ? sealLogin(origin.proof, token) : '';
     const { requiresSecondFactor: isRequired, pageGeneration = 0 } = accountPolicy();

@@ -16,7 +16,10 @@ import { policyDigest } from '../../mail/policy/policy-part.ts';
 import { noTracking } from '../../mail/transit/tracking.ts';
 import { settingsHandlers } from '../../mailbox/handlers/settings-handlers.ts';
 import { MIGRATIONS } from '../../store/database/migrations.ts';
+import type { Fact } from '../../store/facts.ts';
+import { VERSION_SETTING } from '../../store/outbox/organisation-settings.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
+import { activated, asOldData } from '../../store/testing/old-data.ts';
 import { makeWorld, rebuild, type World } from '../../store/testing/store-world.ts';
 import { OrganisationSync } from './organisation-sync.ts';
 
@@ -107,6 +110,13 @@ class Organisation {
     this.#open(name, database.connection.serialize()).journal.records.push(...journal.records);
   }
 
+  /** As the storage groups of an old release, whose settings have no version. */
+  forgetVersions(): void {
+    const rewrite = (fact: Fact) => (fact.type === 'SendingSet' && fact.name === VERSION_SETTING ? [] : [fact]);
+    for (const [name, world] of this.worlds)
+      this.worlds.set(name, activated(asOldData(world, { schemaVersion: Infinity, rewrite })));
+  }
+
   /** The node looks at the register for long enough. */
   async calm(): Promise<void> {
     for (let look = 0; look < 3; look++) {
@@ -195,6 +205,7 @@ test('organisation: an upgrade: what the storage groups have is merged, and each
   await org.ask('B', settingsMethods.setSendConnector, connector('half'));
   await org.ask('A', settingsMethods.setSendConnector, connector('changed', '.new'));
   for (const name of ['B', 'C']) await org.ask(name, settingsMethods.setSendConnector, connector('changed', '.old'));
+  org.forgetVersions();
   await spreadOrganisation(org.context);
   assert.deepEqual([...new Set(org.connectors)], ['all,changed.new,half']);
   assert.deepEqual(org.said, [

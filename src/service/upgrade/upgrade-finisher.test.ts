@@ -52,7 +52,7 @@ test('upgrade finisher: a host is downgraded, or only off: the day starts again,
   assert.equal(await after(1), HIGHEST_LEVEL);
 });
 
-test('upgrade finisher: the upgrade is held, also at the last moment: the level stays until the hold is lifted', async () => {
+test('upgrade finisher: the upgrade is held, also at the last moment: the level stays until the command finishes it', async () => {
   const { cluster, clock, run, after } = upgrading();
   await after(24);
   const before = cluster.document();
@@ -60,7 +60,7 @@ test('upgrade finisher: the upgrade is held, also at the last moment: the level 
   clock.skip(HOUR_MS);
   await new UpgradeFinisher({ host: 'hub1', context: () => cluster, clock, logger: silentLogger }).seen(before);
   assert.equal(await after(100), PREVIOUS_LEVEL);
-  await run('Set-ClusterVersion', { Hold: false });
+  await run('Set-ClusterVersion');
   assert.equal(await after(1), HIGHEST_LEVEL);
 });
 

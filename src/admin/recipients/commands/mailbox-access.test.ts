@@ -16,6 +16,7 @@ async function story() {
   const handlers = handlersOver(store);
   const warnings: string[] = [];
   cluster.onProgress = (line) => void warnings.push(line);
+  cluster.hasStores = true;
   cluster.answerCopy = async (_group, method, body) =>
     method === davMethods.announceRemoval.name
       ? { meetings: 0 }

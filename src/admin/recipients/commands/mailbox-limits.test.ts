@@ -85,7 +85,16 @@ test('mailbox limits: Get-Mailbox: what is used, what is allowed, and where it s
 test('recoverable items: shown, and brought back by identity or all of them', async () => {
   const cluster = clusterWith();
   cluster.copyAnswers['deleted-items'] = [
-    { folderId: 12, uid: 7, folderName: 'work', internalDateMs: 0, sizeBytes: 10, removedMs: 1_000, subject: 'Hi' },
+    {
+      folderId: 12,
+      uid: 7,
+      folderName: 'work',
+      internalDateMs: 0,
+      sizeBytes: 10,
+      removedMs: 1_000,
+      subject: 'Hi',
+      shown: { subject: 'Hi', from: '' },
+    },
   ];
   cluster.copyAnswers['restore-items'] = { restored: 1 };
   const [row] = await run(cluster, 'Get-RecoverableItems', { Identity: 'anna' });

@@ -36,6 +36,14 @@ for (const level of [1, PREVIOUS_LEVEL - 1, PREVIOUS_LEVEL]) {
   });
 }
 
+test('Set-ClusterVersion: another host completes the rise first: what it has changed is still reported', async () => {
+  const cluster = upgradingCluster();
+  const changeOnce = cluster.changeRegister.bind(cluster);
+  cluster.changeRegister = (change) => changeOnce(change).then(() => changeOnce(change));
+  await run(cluster, 'Set-ClusterVersion');
+  assert.match(cluster.progress.join('\n'), /writes at format level \d+ from now on/);
+});
+
 test('Set-ClusterVersion: a node answers with the new version, but has not joined with it: the level stays', async () => {
   const cluster = upgradingCluster();
   cluster.nodes = { ...cluster.nodes, [NODE]: { incarnation: 1, lease: 1 } };
@@ -69,7 +77,7 @@ test('Set-ClusterVersion: a level that is lower, or unknown to this version: ref
   assert.equal(cluster.formatLevel, PREVIOUS_LEVEL);
 });
 
-test('Set-ClusterVersion -Hold: a check fails until it is lifted, and it is refused where there is no way back', async () => {
+test('Set-ClusterVersion -Hold: a check fails until the upgrade is finished, and it is refused where there is no way back', async () => {
   const cluster = upgradingCluster();
   assert.equal(await errorOf(cluster, 'ClusterVersion'), '');
   await run(cluster, 'Set-ClusterVersion', { Hold: true });
@@ -77,7 +85,7 @@ test('Set-ClusterVersion -Hold: a check fails until it is lifted, and it is refu
   assert.partialDeepStrictEqual(await run(cluster, 'Get-ClusterVersion'), [
     { FormatLevel: PREVIOUS_LEVEL, Held: true },
   ]);
-  await run(cluster, 'Set-ClusterVersion', { Hold: false });
+  await run(cluster, 'Set-ClusterVersion');
   assert.equal(await errorOf(cluster, 'ClusterVersion'), '');
   await assert.rejects(run(cluster, 'Set-ClusterVersion', { Hold: true, Without: [NODE] }), /-Hold alone/);
   for (const level of [PREVIOUS_LEVEL - 1, HIGHEST_LEVEL])

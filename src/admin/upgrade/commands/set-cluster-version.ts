@@ -9,7 +9,7 @@ import type { RegisterDocument } from '../../../cluster/register/register-docume
 import { holdUpgrade, pendingConversions } from '../../../cluster/register/upgrade.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { force, name } from '../../parameters/schemas.ts';
+import { flag, force, name } from '../../parameters/schemas.ts';
 import { untilServed, untilSettingsApplied } from '../../until-applied.ts';
 import { describePending, runConversions } from '../conversions.ts';
 import { describeBehind, hostsBehind, nodesNotJoined } from '../hosts-behind.ts';
@@ -25,10 +25,7 @@ export const setClusterVersion = declareCommand({
   parameters: () =>
     z.strictObject({
       FormatLevel: z.number().int().min(1).describe('The level. Default: that of the installed version.').optional(),
-      Hold: z
-        .boolean()
-        .describe('Keeps the level, so that hosts can still be downgraded. With false, the upgrade finishes by itself.')
-        .optional(),
+      Hold: flag('Keeps the level until the command runs again, so that hosts can still be downgraded.'),
       Without: z
         .array(name('A host.'))
         .min(1)
@@ -42,7 +39,7 @@ export const setClusterVersion = declareCommand({
   change: {
     asks: true,
     describe: ({ FormatLevel: level, Hold: isHeld }) => {
-      if (isHeld !== undefined) return isHeld ? 'Hold the upgrade' : 'Let the upgrade finish by itself';
+      if (isHeld) return 'Hold the upgrade';
       return `Raise the format level of the cluster${level === undefined ? '' : ` to ${level}`}, irreversibly`;
     },
   },
@@ -52,23 +49,19 @@ export const setClusterVersion = declareCommand({
     { line: 'Set-ClusterVersion -Without mbx01-node2', what: 'Finishes it although that node is dead.' },
   ],
   handler: async (context, { FormatLevel: wanted, Hold: isHeld, Without: without }) => {
-    if (isHeld === undefined) return await finish(context, wanted ?? HIGHEST_LEVEL, without ?? []);
+    if (!isHeld) return await finish(context, wanted ?? HIGHEST_LEVEL, without ?? []);
     if (wanted !== undefined || without !== undefined)
       throw new Problem('ParameterInvalid', 'Cannot run Set-ClusterVersion: give -Hold alone, or leave it out.');
-    await hold(context, isHeld);
+    await hold(context);
   },
 });
 
-async function hold(context: AdminContext, isHeld: boolean): Promise<void> {
+async function hold(context: AdminContext): Promise<void> {
   await context.changeRegister((document) => {
-    if (isHeld) mustBeRolling(document);
-    return holdUpgrade(document, isHeld);
+    mustBeRolling(document);
+    return holdUpgrade(document);
   });
-  context.reportProgress(
-    isHeld
-      ? 'The upgrade is held. The check ClusterVersion fails until Set-ClusterVersion finishes it'
-      : 'The upgrade is not held',
-  );
+  context.reportProgress('The upgrade is held. The check ClusterVersion fails until Set-ClusterVersion finishes it');
 }
 
 function mustBeRolling(document: RegisterDocument): void {
