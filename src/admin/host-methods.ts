@@ -129,12 +129,12 @@ export const hostMethods = {
     request: v.object({ storageGroup: text, addresses: texts }),
     response: v.nullable(texts),
   }),
-  /** Chooses the storage group for an LDAP user without a mailbox. Null means that the address decides. */
+  /** Chooses the storage group for an LDAP user without a mailbox. */
   placeMailbox: defineMethod('place-mailbox', {
     callers: ['hub', 'access'],
     timeoutMs: directoryLimits.placeTimeoutMs,
     request: v.object({ address: text }),
-    response: v.nullable(text),
+    response: text,
   }),
   /** Synchronises the organisation's settings to all storage groups (service/organisation/organisation-sync.ts). */
   settleOrganisation: defineMethod('settle-organisation', {

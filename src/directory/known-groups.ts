@@ -18,10 +18,10 @@ export interface KnownGroups {
    */
   readonly catchUp?: (() => Promise<boolean>) | undefined;
   /**
-   * Chooses the storage group for a new mailbox, with the same result for concurrent callers. If it is absent or
-   * returns null, the address decides. Rejects with a Problem.
+   * Chooses the storage group for a new mailbox, with the same result for concurrent callers. If it is absent, the
+   * first one is taken. Rejects with a Problem.
    */
-  readonly place?: ((address: string) => Promise<string | null>) | undefined;
+  readonly place?: ((address: string) => Promise<string>) | undefined;
 }
 
 /** Runs `ask`, and runs it again if it found nothing and a storage group turns out to have been missing. */

@@ -1,6 +1,6 @@
 /**
  * POP3, ManageSieve and the self-service page, which are turned on and off for all access hosts. The switches are in
- * the register, not in the hosts' files: one command is enough, and the previous release can still read the files.
+ * the register, not in the hosts' files, so one command is enough.
  */
 import { connectionSettings } from './connection-settings.ts';
 import type { SelfServiceSettings } from './self-service-settings.ts';

@@ -3,7 +3,6 @@
  * addresses and no other owner, which is then bound. Otherwise the first mail or login creates one, without a local
  * password. The mailbox also learns the user's aliases (directory-aliases.ts).
  */
-import { sha256 } from '../../base/checksum.ts';
 import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
@@ -286,21 +285,16 @@ async function chooseStorageGroup(
   { finders, place }: KnownGroups,
   address: string,
 ): Promise<{ readonly mailbox: FoundMailbox; readonly isMade: boolean } | 'undecided'> {
-  let chosen: string | null;
+  let chosen: string | undefined;
   try {
-    chosen = (await place?.(address)) ?? null;
+    chosen = await place?.(address);
   } catch (error) {
     if (!isProblem(error)) throw error;
     return 'undecided';
   }
-  const finder = chosen === null ? byAddress(finders, address) : finders.find((each) => each.storageGroup === chosen);
+  const finder = chosen === undefined ? finders[0] : finders.find((each) => each.storageGroup === chosen);
   // The choice may have taken as long as a failover, in which an earlier claim for the address was forgotten.
-  const found = chosen === null ? 'unknown' : await askForMailbox(finders, [address], 0);
+  const found = chosen === undefined ? 'unknown' : await askForMailbox(finders, [address], 0);
   if (typeof found === 'object') return { mailbox: found, isMade: true };
   return finder === undefined || found === 'undecided' ? 'undecided' : { mailbox: { finder, address }, isMade: false };
-}
-
-function byAddress(finders: readonly CopyFinder[], address: string): CopyFinder | undefined {
-  const sorted = finders.toSorted((left, right) => (left.storageGroup < right.storageGroup ? -1 : 1));
-  return sorted[sha256(Buffer.from(canonicalAddress(address))).readUInt32BE() % Math.max(1, sorted.length)];
 }
