@@ -79,8 +79,9 @@ async function growAndMaintain(t: TestContext, witness: 'share' | 'etcd'): Promi
   assert.deepEqual(await demo.cmdlet('Optimize-Cluster'), []);
 
   const node = { Identity: String(spread[0]) };
-  // Only the demo with a share has a host with the role witness.
+  // With etcd, the maintenance begins without a witness log.
   const hasKeeper = witness === 'share';
+  if (!hasKeeper) await demo.cmdlet('Set-Cluster', { WitnessLog: false });
   if (!hasKeeper) await assert.rejects(demo.cmdlet('Start-NodeMaintenance', node), { code: 'RiskNotAccepted' });
   await demo.cmdlet('Start-NodeMaintenance', { ...node, Force: !hasKeeper });
   assert.equal((await activeCopies(demo)).includes(node.Identity), false);

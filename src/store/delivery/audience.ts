@@ -10,6 +10,7 @@ import type { Fact } from '../facts.ts';
 import { mailboxesServed } from '../idempotency/known-delivery.ts';
 import { MAX_DELIVERY_INBOXES, MAX_DELIVERY_REPLIES } from '../limits.ts';
 import type { Destination, Folder, Mailbox } from '../mail-types.ts';
+import { planRemoval } from '../messages/plan-messages.ts';
 import { checkUidsLeft } from '../messages/quota.ts';
 import { forEachRecipient, type Leaving, planLeaving } from '../outbox/plan-outgoing.ts';
 import type { PlanContext } from '../plan-context.ts';
@@ -102,7 +103,7 @@ export class Audience {
       bodyId += hidden.bodyIds;
     }
     const file = (message: Delivery, takes?: Filter): void => {
-      const targets = this.#targets(bodyId + 1, takes);
+      const { targets, removals } = this.#targets(state, bodyId + 1, takes);
       if (targets.length === 0) return;
       const { deliveryId, acceptedMs, sender, trace, structure, bytes } = message;
       facts.push({
@@ -117,6 +118,7 @@ export class Audience {
         structure,
         bytes,
       });
+      for (const removal of removals) facts.push(removal);
       bodyId += 1 + targets.length;
     };
     const split = splitInvitation(delivery);
@@ -147,12 +149,13 @@ export class Audience {
     this.destinations.push({ address: addressIn(reference), via, kind: 'onward' });
   }
 
-  #targets(firstHeadId: number, takes?: Filter): DeliveryTarget[] {
+  #targets(state: PlanContext, firstHeadId: number, takes?: Filter): { targets: DeliveryTarget[]; removals: Fact[] } {
+    const removals: Fact[] = [];
     const targets: DeliveryTarget[] = [];
     // By folder. The scripts of several recipients can file into the same shared one.
     const counts = new Map<number, number>();
     for (const { mailbox, fate, recipient, fields } of this.#shares.values()) {
-      for (const { folder, flags, keywords } of fate.filed) {
+      for (const { folder, flags, keywords, isDeleted } of fate.filed) {
         if (takes?.(folder) === false) continue;
         const before = counts.get(folder.id) ?? 0;
         counts.set(folder.id, before + 1);
@@ -160,10 +163,11 @@ export class Audience {
         const head = { bodyId: firstHeadId + targets.length, fields };
         const marked = (flags !== 0 || keywords.length > 0) && { marked: { flags, keywords } };
         const uid = folder.uidNext + before;
+        if (isDeleted) removals.push(planRemoval(state, folder, [{ first: uid, last: uid }]));
         targets.push({ head, ...marked, mailboxId: mailbox.id, folderId: folder.id, uid, recipient });
       }
     }
-    return targets;
+    return { targets, removals };
   }
 }
 

@@ -54,6 +54,8 @@ export interface Filed {
   readonly name: string;
   readonly flags: number;
   readonly keywords: readonly string[];
+  /** The message becomes a deleted item at once. */
+  readonly isDeleted?: boolean;
 }
 
 /** What becomes of a message at one mailbox. */
