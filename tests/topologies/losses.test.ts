@@ -132,9 +132,6 @@ test('shared storage: an empty folder is in its place: nobody serves empty mailb
   const client = await signIn(demo);
   await appendNumbers(client, range(1, 5), 1_000);
   client.close();
-  // A move tells the register how far the log goes.
-  const TargetMachine = otherNode(await demo.waitForActive());
-  await demo.cmdlet('Move-ClusteredMailboxServer', { Identity: 'mbx01', TargetMachine, MoveComment: 'test' });
   const folder = join(demo.folder, 'shared-storage', 'First Storage Group');
   await demo.kill(...NODES);
   renameSync(folder, `${folder} away`);

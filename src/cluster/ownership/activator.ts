@@ -145,7 +145,8 @@ export class Activator {
     const isGivenUp = steppingDown.isGivenUp(resource.storageGroup, group.epoch);
     if (resource.isDetached || isGivenUp || isStopped() || session.isSuperseded) return;
     const { epoch, inSync, mode, unverified, lossy = null } = group;
-    const needsFirstHint = inSync.length === 1 && !group.sharedStorage;
+    // On shared storage any hint is enough: it tells the next owner that an empty folder is not the storage.
+    const needsFirstHint = group.sharedStorage ? group.hint.lsn === 0 : inSync.length === 1;
     const history = { lossy, previousActive, needsFirstHint, ...(unverified && { unverified }) };
     const terms = { hintLsn: group.hint.lsn, ...(witness && { witness }) };
     resource.active = { ...knownCopies(group), epoch, inSync, mode, formatLevel, ...history, ...terms };
