@@ -53,7 +53,9 @@ const steps: Record<Conversion, Step> = {
 /** Runs the conversions that are due, and returns the others. One that has to wait does not delay those after it. */
 export async function runConversions(context: AdminContext): Promise<readonly Conversion[]> {
   const left: Conversion[] = [];
-  for (const name of pendingConversions(await context.register())) {
+  const pending = pendingConversions(await context.register());
+  if (pending.length > 0) upgradeSteps.publish('level');
+  for (const name of pending) {
     if (await isDone(context, name)) await context.changeRegister((document) => finishConversion(document, name));
     else left.push(name);
   }

@@ -4,7 +4,6 @@ import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { raiseFormatLevel } from '../../cluster/register/upgrade.ts';
 import type { AdminContext } from '../context.ts';
-import { upgradeSteps } from './conversions.ts';
 
 interface Terms {
   /** Dead hosts, whose version is unknown. */
@@ -24,7 +23,6 @@ export async function raiseLevel(context: AdminContext, { without, unless }: Ter
     return raised;
   });
   if (notes.length === 0) return false;
-  upgradeSteps.publish('level');
   for (const note of notes) context.reportProgress(note);
   return true;
 }

@@ -8,6 +8,7 @@ import { FLAG_DELETED } from '../../mail/flags.ts';
 import { TEMPORARY } from '../../store/limits.ts';
 import { makeWorld, newMessage } from '../../store/testing/store-world.ts';
 import { handlersOver } from '../testing/handlers.ts';
+import { listAddresses } from './mail-handlers.ts';
 
 const COUNT = 2_000;
 /** Less than one for each mailbox. */
@@ -74,7 +75,7 @@ test('many mailboxes: whatever goes over all of them: no turn reads a row of eac
     'a display name': () => ask(recipientMethods.namedMailboxes, { names: ['nobody'] }),
     groups: () => ask(recipientMethods.groups, undefined),
     members: () => ask(recipientMethods.groupMembers, { address: 'from0@example.test' }),
-    addresses: () => ask(mailMethods.followAddresses, { digest: '' }),
+    addresses: () => listAddresses(store, { digest: '' }),
     'keys for SCRAM': () => ask(mailMethods.loginKeys, undefined),
     unbound: () => ask(mailMethods.unboundMailboxes, { afterId: 0 }),
     unbind: () => ask(recipientMethods.unbindMailbox, { address: null }),
@@ -129,10 +130,10 @@ test('many mailboxes: most were removed: none of them is read before an unknown 
 });
 
 test('many mailboxes: a further address becomes the primary one while the addresses are listed: both are there', async (context) => {
-  const { store, ask, watch } = await crowd(context);
+  const { store, watch } = await crowd(context);
   await store.recipients.rename(COUNT / 2, { added: ['a@example.test'] });
   watch.betweenTurns = () => store.recipients.rename(COUNT / 2, { address: 'a@example.test' });
-  const { addresses } = await ask(mailMethods.followAddresses, { digest: '' });
+  const { addresses } = await listAddresses(store, { digest: '' });
   assert.equal(new Set(addresses).size, COUNT + 1);
 });
 

@@ -5,6 +5,7 @@
  */
 import type { AdminContext } from '../../admin/context.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
+import { upgradeSteps } from '../../admin/upgrade/conversions.ts';
 import { describeBehind, hostsBehind } from '../../admin/upgrade/hosts-behind.ts';
 import { raiseLevel } from '../../admin/upgrade/raise-level.ts';
 import { Coalescer } from '../../base/async/coalescer.ts';
@@ -98,6 +99,7 @@ export class LiftWait {
     if (document === undefined) return this.#isBelow ? this.#waitBecause(NO_MAJORITY) : undefined;
     this.#level = formatLevelOf(document);
     if (needsLift(document)) return await this.#tryToLift(document);
+    if (this.#reason !== undefined) upgradeSteps.publish('level');
     const serve = this.#end();
     this.#reason = undefined;
     await serve?.(document);

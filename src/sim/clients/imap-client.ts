@@ -6,9 +6,9 @@
 import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Network } from '../../base/wire/network.ts';
-import { copyEndpoint, encodeHello, IMAP_SERVICE } from '../../copy-api/copy-protocol.ts';
+import { copyEndpoint } from '../../copy-api/copy-protocol.ts';
 import { FLAG_FLAGGED } from '../../mail/flags.ts';
-import { ImapLine, LOGIN_TAG, type Reply } from './imap-connection.ts';
+import { directLine, type ImapLine, type Reply } from './imap-connection.ts';
 import { type SeenFolder, seenMessage } from './observed-mail.ts';
 import { logIn } from './simulated-access.ts';
 
@@ -129,8 +129,8 @@ export class MailProgram {
     try {
       if (!isCopy) return await logIn(place, { network, clock, mailboxId, timeoutMs: RESPONSE_TIMEOUT_MS });
       const channel = await network.connect(place, CONNECT_TIMEOUT_MS);
-      channel.send(encodeHello({ service: IMAP_SERVICE, mailboxId, tag: LOGIN_TAG }));
-      return new ImapLine(channel, clock, RESPONSE_TIMEOUT_MS);
+      // These sessions only read, so they can share one mark.
+      return directLine(channel, { clock, timeoutMs: RESPONSE_TIMEOUT_MS, mailboxId, restMark: '0'.repeat(32) });
     } catch (error) {
       if (!isProblem(error)) throw error;
       return undefined;

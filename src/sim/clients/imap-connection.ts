@@ -1,6 +1,7 @@
 /** The client's end of one IMAP connection. It sends commands, and matches the responses to them. */
 import type { Clock } from '../../base/clock.ts';
 import type { Channel } from '../../base/wire/network.ts';
+import { encodeHello, IMAP_SERVICE } from '../../copy-api/copy-protocol.ts';
 
 /** The tag of the first response of a session. */
 export const LOGIN_TAG = 'login';
@@ -20,6 +21,20 @@ export interface Reply {
 
 const SILENT: Reply = { status: 'silent', line: '', untagged: [] };
 
+interface DirectSession {
+  readonly clock: Clock;
+  readonly timeoutMs: number;
+  readonly mailboxId: number;
+  /** Identifies the session, whose changes the copy records under it. */
+  readonly restMark: string;
+}
+
+/** Opens a session on a channel to a copy, as a front end does. */
+export function directLine(channel: Channel, { clock, timeoutMs, mailboxId, restMark }: DirectSession): ImapLine {
+  channel.send(encodeHello({ service: IMAP_SERVICE, mailboxId, tag: LOGIN_TAG, restMark, invited: 0 }));
+  return new ImapLine(channel, clock, timeoutMs, restMark);
+}
+
 export class ImapLine {
   isClosed = false;
   /** The answer to the login. */
@@ -32,12 +47,16 @@ export class ImapLine {
   #untagged: Untagged[] = [];
   #commands = 0;
 
-  constructor(channel: Channel, clock: Clock, timeoutMs: number) {
+  /** `restMark` begins the resume states that a copy sends to a front end. They are skipped. */
+  constructor(channel: Channel, clock: Clock, timeoutMs: number, restMark?: string) {
     this.#channel = channel;
     this.#clock = clock;
     this.#timeoutMs = timeoutMs;
     this.ready = this.#replyTo(LOGIN_TAG);
-    channel.onFrame((frame) => this.#hear(frame.toString('latin1')));
+    channel.onFrame((frame) => {
+      const text = frame.toString('latin1');
+      this.#hear(restMark !== undefined && text.startsWith(restMark) ? text.slice(text.indexOf('\n') + 1) : text);
+    });
     channel.onClose((reason) => this.close(reason));
   }
 

@@ -1,5 +1,6 @@
 /** One seeded sequence of changes by a mailbox's owner and a grantee, with real IMAP sessions and JMAP on one store. */
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import { setImmediate as yieldTurn } from 'node:timers/promises';
 import { allSessions } from '../../../src/access/all-sessions.ts';
@@ -7,11 +8,11 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { isProblem } from '../../../src/base/problem.ts';
 import { type Random, SeededRandom } from '../../../src/base/random.ts';
 import { MemoryNetwork } from '../../../src/base/testing/memory-network.ts';
-import { decodeHello, encodeHello, IMAP_SERVICE } from '../../../src/copy-api/copy-protocol.ts';
+import { decodeHello } from '../../../src/copy-api/copy-protocol.ts';
 import { JmapWorld, type TestUser } from '../../../src/jmap/testing/jmap-world.ts';
 import { folderObjectId } from '../../../src/mailbox/account/object-ids.ts';
 import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
-import { ImapLine, LOGIN_TAG } from '../../../src/sim/clients/imap-connection.ts';
+import { directLine, type ImapLine } from '../../../src/sim/clients/imap-connection.ts';
 import { oneOf } from '../../../src/sim/faults/fault.ts';
 import { buildLimits } from '../../../src/store/emails/limits.ts';
 import { Caches } from './caches.ts';
@@ -120,8 +121,8 @@ async function openImap({ clock }: JmapWorld, { store, mailbox }: TestUser): Pro
     .host('node')
     .listen('node/imap', (channel) => channel.onFrame((hello) => sessions.join(channel, decodeHello(hello))));
   const channel = await network.host('client').connect('node/imap', 1_000);
-  channel.send(encodeHello({ service: IMAP_SERVICE, mailboxId: mailbox.id, tag: LOGIN_TAG }));
-  const line = new ImapLine(channel, clock, 1_000);
+  const restMark = randomBytes(16).toString('hex');
+  const line = directLine(channel, { clock, timeoutMs: 1_000, mailboxId: mailbox.id, restMark });
   assert.equal((await line.ready).status, 'OK');
   return line;
 }
