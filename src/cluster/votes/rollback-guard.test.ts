@@ -134,16 +134,20 @@ test('rollback: a quorum disk goes back: a running proposer restores what it had
   assert.deepEqual(await proposer.read(), ['x', 'y']);
 });
 
-test('rollback: a quorum disk goes back, and a new proposer is first: the old one does not undo its decision', async () => {
-  const { start, vote } = await openVotes(1);
-  const old = start('A');
-  await old.write('x');
-  const snapshot = vote(0).stored;
-  for (let round = 0; round < 20; round++) await old.write('abandoned');
-  vote(0).restore(snapshot);
-  await start('B').write('y');
-  assert.deepEqual(await old.read(), ['x', 'y']);
-});
+for (const count of [1, 3, 5]) {
+  test(`rollback: all of ${count} votes go back, and a new proposer is first: the old one does not undo its decision`, async () => {
+    const { start, wait, vote } = await openVotes(count);
+    const old = start('A');
+    await old.write('x');
+    await wait(SLOW_MS);
+    const snapshots = Array.from({ length: count }, (_, index) => vote(index).stored);
+    for (let round = 0; round < 20; round++) await old.write('abandoned');
+    await wait(SLOW_MS);
+    for (const [index, snapshot] of snapshots.entries()) vote(index).restore(snapshot);
+    await start('B').write('y');
+    assert.deepEqual(await old.read(), ['x', 'y']);
+  });
+}
 
 test('rollback: skipping ahead: a later skip outranks earlier ones, and no clock uses the ballots up', () => {
   const nowMs = Date.UTC(2030, 0, 1);

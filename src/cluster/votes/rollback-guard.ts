@@ -128,7 +128,10 @@ export class RollbackGuard {
     if (readable === undefined || isProblem(readable)) return readable;
     const promised = survey.responses.flatMap(({ vote, accepted }) => this.#held(vote, accepted));
     const held = [...promised, ...this.#held(undefined, remembered)];
-    const newest = rules.newestValue(held, acceptors.length)?.value ?? readable;
+    // If none of several votes has the remembered decision, the nodes were all rolled back, and may have continued from
+    // there. A host without a vote that has kept running must not undo what they have decided since.
+    const hasHeardAll = acceptors.length > 1 && survey.responses.length === acceptors.length;
+    const newest = rules.newestValue(hasHeardAll ? promised : held, acceptors.length)?.value ?? readable;
     const returned = (newest.absent ?? []).filter((vote) => this.#hasReturned(vote, newest));
     const late = returned.flatMap((vote) => this.#held(vote, this.#promises.get(vote)?.accepted));
     const { value, forks } = compareBranches(newest, [...held, ...late]);
