@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { markMaintenance } from '../register/configuration/node-maintenance.ts';
 import type { FrontEndState } from '../register/document-records.ts';
 import type { ClusteredMailboxServerRecord, RegisterDocument } from '../register/register-document.ts';
 import { documentOf, GROUP } from '../testing/documents.ts';
@@ -116,4 +117,14 @@ test('front end: a process that is back within a second closes nothing; after a 
   never.observe(silent, 0);
   never.observe(silent, 16_000);
   assert.equal(never.state, 'closed');
+});
+
+test('address: the node that serves is in maintenance: it yields only to a node that is in sync with it', () => {
+  const reason = (host: string, addressHolder: string, inSync: string[]) => {
+    const serving = documentOf({ active: 'A', inSync }, { addresses, addressHolder });
+    const document = markMaintenance(serving, 'A', { sinceMs: 0, comment: '', served: [] }) ?? assert.fail();
+    return decideTaking({ document, owner: 'mbx01', host, frontEnd: 'open', stoodStillMs: 0 }, defaultTiming)?.reason;
+  };
+  assert.deepEqual([reason('B', 'A', ['A', 'B']), reason('A', 'B', ['A', 'B'])], ['A is in maintenance', undefined]);
+  assert.deepEqual([reason('B', 'A', ['A']), reason('A', 'B', ['A'])], [undefined, 'the mail is served here']);
 });

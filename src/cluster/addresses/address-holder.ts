@@ -3,7 +3,8 @@
  * one holder, under its node's lease. Every front end reaches every storage group, but the host with the active copies
  * is preferred because the path is shorter. The new holder takes the addresses without asking, since a dead or
  * partitioned host could not respond. The old holder lets go when it sees the change, or soon after its lease expires.
- * A node in maintenance holds addresses only while clients reach no other node equally well.
+ * A node in maintenance holds addresses only while clients reach no other node equally well, or while it still serves
+ * the mail and the other node may be cut off from it.
  */
 
 import { hostOf } from '../copy-name.ts';
@@ -59,10 +60,20 @@ export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking 
   }
   if (isBetterFrontEnd(theirs, frontEnd)) return undefined;
   const isLeaving = isInMaintenance(document, holder);
-  if (isLeaving !== isInMaintenance(document, host))
+  const [resting, other] = isLeaving ? [holder, host] : [host, holder];
+  const isNeeded = resting === leading && !isInSyncWith(document, record, other, resting);
+  if (isLeaving !== isInMaintenance(document, host) && !isNeeded)
     return isLeaving ? { reason: `${holder} is in maintenance`, delayMs: courtesyMs } : undefined;
   if (leading !== host) return undefined;
   return { reason: 'the mail is served here', delayMs: 0 };
+}
+
+/** Whether `host` has an in-sync copy of a storage group that `owner` serves, which shows that it reaches `owner`. */
+function isInSyncWith(document: RegisterDocument, record: AddressOwner, host: string, owner: string): boolean {
+  return record.storageGroups.some((name) => {
+    const { active = null, inSync = [] } = member(document.storageGroups, name) ?? {};
+    return active !== null && hostOf(active) === owner && inSync.some((copy) => hostOf(copy) === host);
+  });
 }
 
 function frontEndOf(document: RegisterDocument, host: string): FrontEndState {
