@@ -44,7 +44,7 @@ const failedWithMaintenance: readonly number[] = [1_004_053];
 
 const failedWithoutWorldUpdates = [...failedWithoutMaintenance, ...failedWithMaintenance];
 /** Seeds whose fixed world may have an upgrade. Those above have none there, so a new seed belongs here. */
-const failedWithWorldUpdates: readonly number[] = [39_013_123, 39_013_278, 39_013_698];
+const failedWithWorldUpdates: readonly number[] = [39_013_123, 39_013_278, 39_013_698, 39_013_899];
 
 export const everyFailedSeed: readonly number[] = [...failedWithoutWorldUpdates, ...failedWithWorldUpdates];
 

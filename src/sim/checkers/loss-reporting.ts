@@ -2,7 +2,7 @@
  * S7, async mode: a copy that takes over without all acknowledged records notes the loss in the register, and lacks no
  * more than the dial allows.
  */
-import { formatLsn } from '../../base/lsn.ts';
+import { epochOf, formatLsn } from '../../base/lsn.ts';
 import { DIAL_LOG_FILES } from '../../cluster/decisions/estimate-loss.ts';
 import { member, type RegisterDocument, serverOf } from '../../cluster/register/register-document.ts';
 import type { SimulatedHost } from '../host/simulated-host.ts';
@@ -29,7 +29,9 @@ export class LossesAreRecorded implements Checker {
     const successor = this.#cluster.host(group.active);
     // A takeover that one vote accepted may be chosen only together with the successor's next epoch.
     const lossy = group.lossy !== undefined && group.lossy.epoch > was.epoch ? group.lossy : undefined;
-    if (successor.durableLsn < this.#promisedLsn && lossy?.to !== successor.name) {
+    // A successor that gave up before it served takes over again. Its first takeover has recorded the same loss.
+    const isRecorded = group.lossy?.to === successor.name && group.lossy.epoch > epochOf(this.#promisedLsn);
+    if (successor.durableLsn < this.#promisedLsn && !isRecorded) {
       throw new Violation(
         'S7',
         `${successor.name} takes over with a log up to ${formatLsn(successor.durableLsn)}, promised was ${formatLsn(this.#promisedLsn)}, and no loss is recorded`,
