@@ -3,7 +3,7 @@
  * once they have joined, so every host is asked.
  */
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
-import { hostsNotReading, membersOf, needsLift } from '../../cluster/register/format-level.ts';
+import { membersOf } from '../../cluster/register/format-level.ts';
 import { isEvicted, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { HostReport } from '../context.ts';
 
@@ -21,11 +21,6 @@ export function hostsBehind(document: RegisterDocument, reports: readonly HostRe
     if (isEvicted(document, host) || highestLevel >= HIGHEST_LEVEL) return [];
     return { host, isRunning: reachable };
   });
-}
-
-/** The nodes whose entry in the register is still that of an earlier version. */
-export function nodesNotJoined(document: RegisterDocument): readonly string[] {
-  return needsLift(document) ? [] : hostsNotReading(document, HIGHEST_LEVEL);
 }
 
 /** The state of each host with its next step, in sentences. */

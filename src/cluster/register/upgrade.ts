@@ -28,13 +28,17 @@ export function upgraded(document: RegisterDocument): RegisterDocument {
 }
 
 /**
- * Undefined if the level is raised already, or a member that is not in `without` has announced an earlier version.
- * Members announce nothing in a register that needs a lift, so there the caller's survey of the hosts decides alone.
+ * The nodes whose entry in the register is still that of an earlier version. Nodes announce nothing in a register that
+ * needs a lift, so there the caller's survey of the hosts decides alone.
  */
+export function nodesNotJoined(document: RegisterDocument): readonly string[] {
+  return needsLift(document) ? [] : hostsNotReading(document, HIGHEST_LEVEL);
+}
+
+/** Undefined if the level is raised already, or a node that is not in `without` has not joined with this version. */
 export function raiseFormatLevel(document: RegisterDocument, without: readonly string[] = []): Changed {
   if (formatLevelOf(document) >= HIGHEST_LEVEL) return undefined;
-  const behind = needsLift(document) ? [] : hostsNotReading(document, HIGHEST_LEVEL);
-  if (behind.some((host) => !without.includes(host))) return undefined;
+  if (nodesNotJoined(document).some((host) => !without.includes(host))) return undefined;
   return { ...upgraded(document), version: document.version + 1 };
 }
 

@@ -6,13 +6,13 @@ import { Problem } from '../../../base/problem.ts';
 import { MAX_NODES } from '../../../cluster/limits.ts';
 import { formatLevelOf, needsLift } from '../../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
-import { holdUpgrade, pendingConversions } from '../../../cluster/register/upgrade.ts';
+import { holdUpgrade, nodesNotJoined, pendingConversions } from '../../../cluster/register/upgrade.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { flag, force, name } from '../../parameters/schemas.ts';
 import { untilServed, untilSettingsApplied } from '../../until-applied.ts';
 import { describePending, runConversions } from '../conversions.ts';
-import { describeBehind, hostsBehind, nodesNotJoined } from '../hosts-behind.ts';
+import { describeBehind, hostsBehind } from '../hosts-behind.ts';
 import { raiseLevel } from '../raise-level.ts';
 
 const CANNOT = 'Cannot raise the format level';
