@@ -13,6 +13,7 @@ import { domainCertificates } from '../platform/certificates/domain-certificates
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import { cachedUntilChanged } from '../platform/config/file-cache.ts';
 import { FurtherListeners } from '../platform/network/extra-listeners.ts';
+import { listenShared } from '../platform/network/shared-ports.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import { selfServiceParts } from '../processes/access/self-service-parts.ts';
 import { switchedFronts } from '../processes/access/switched-fronts.ts';
@@ -52,7 +53,8 @@ export async function runAccess(dataFolder: string): Promise<void> {
     for (const each of [...fronts, api]) each.showCertificate(renewed);
   });
   const mail = imap.servers.map((server, index) => ({ port: imap.ports[index] ?? 0, server: () => server }));
-  further = new FurtherListeners({ ports: [...mail, ...switched.flatMap(({ ports }) => ports), ...api.ports], logger });
+  const ports = [...mail, ...switched.flatMap((front) => front.ports), ...api.ports];
+  further = new FurtherListeners({ ports, logger, listen: listenShared });
   logger.info({ ports: imap.ports, api: clients.api }, 'clients may connect');
   endWithService(logger, {
     stop: async () => {
@@ -100,6 +102,7 @@ async function startFronts(parts: RoleParts, dataFolder: string, onChange: () =>
     clock: machineClock,
     logger,
     prepare: (server) => parts.proxied.before(server),
+    listen: listenShared,
   };
   const imap = await startFront({
     ...shared,
@@ -163,6 +166,7 @@ function startHttp(
       return domain === undefined ? undefined : await ofDomain(domain);
     },
     prepare: (server) => proxied.before(server),
+    listen: listenShared,
     config,
     clients,
     certificate,

@@ -7,7 +7,8 @@ import tls from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import { ConnectionLimiter, type ConnectionLimits, LISTEN_BACKLOG } from '../../base/wire/connection-limiter.ts';
+import { ConnectionLimiter, type ConnectionLimits } from '../../base/wire/connection-limiter.ts';
+import { type Listen, type ListenPlace, listenAt } from '../../base/wire/listen.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { ReadScheduler } from '../../base/wire/read-scheduler.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
@@ -39,6 +40,7 @@ export interface FrontOptions {
   readonly limits: () => ConnectionLimits;
   /** Called with each server before it listens. */
   readonly prepare?: (server: net.Server) => void;
+  readonly listen?: Listen;
 }
 
 export interface Front {
@@ -78,7 +80,7 @@ export async function startFront(options: FrontOptions): Promise<Front> {
       else clients.refuse(socket, implicitTls ? secureContext : undefined);
     });
     options.prepare?.(server);
-    ports.push(await listen(server, address, port, options));
+    ports.push(await open(server, { address, port }, options));
     servers.push(server);
     return server;
   };
@@ -98,21 +100,12 @@ function contextOf({ certificate, key }: FrontOptions['certificate']): tls.Secur
   return tls.createSecureContext({ cert: certificate, key, minVersion: 'TLSv1.2' });
 }
 
-function listen(
-  server: net.Server,
-  address: string,
-  port: number,
-  { logger, protocol }: FrontOptions,
-): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(port, address, LISTEN_BACKLOG, () => {
-      server.off('error', reject);
-      server.on('error', (error) => logger.error({ error: messageOf(error) }, `${protocol.name}: listener error`));
-      const bound = server.address();
-      resolve(bound !== null && typeof bound === 'object' ? bound.port : port);
-    });
-  });
+/** Resolves with the bound port. */
+async function open(server: net.Server, place: ListenPlace, options: FrontOptions): Promise<number> {
+  const { listen = listenAt, logger, protocol } = options;
+  await listen(server, place);
+  server.on('error', (error) => logger.error({ error: messageOf(error) }, `${protocol.name}: listener error`));
+  return (server.address() as net.AddressInfo).port;
 }
 
 class ClientSet {

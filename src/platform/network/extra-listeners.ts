@@ -5,7 +5,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import { LISTEN_BACKLOG } from '../../base/wire/connection-limiter.ts';
+import { type Listen, listenAt } from '../../base/wire/listen.ts';
 
 export interface ListeningPort {
   readonly port: number;
@@ -21,14 +21,16 @@ interface FurtherListener {
 export class FurtherListeners {
   readonly #ports: readonly ListeningPort[];
   readonly #logger: Logger;
+  readonly #bind: Listen;
   readonly #listeners = new Map<string, FurtherListener>();
   /** The addresses and ports whose failure to listen is already logged. */
   readonly #silent = new Set<string>();
   #addresses: readonly string[] = [];
 
-  constructor(options: { ports: readonly ListeningPort[]; logger: Logger }) {
+  constructor(options: { ports: readonly ListeningPort[]; logger: Logger; listen?: Listen }) {
     this.#ports = options.ports;
     this.#logger = options.logger;
+    this.#bind = options.listen ?? listenAt;
   }
 
   /** Listens on exactly these extra addresses. Call it repeatedly: each call retries the listeners that failed. */
@@ -66,13 +68,20 @@ export class FurtherListeners {
       server.emit('connection', socket);
     });
     this.#listeners.set(place, { listener, sockets });
-    listener.on('error', (error) => {
-      if (this.#listeners.get(place)?.listener === listener) this.#listeners.delete(place);
+    const isWanted = (): boolean => this.#listeners.get(place)?.listener === listener;
+    const onError = (error: unknown): void => {
+      if (isWanted()) this.#listeners.delete(place);
       if (!this.#silent.has(place))
         this.#logger.warn({ address, port: port.port, reason: messageOf(error) }, 'cannot listen');
       this.#silent.add(place);
-    });
-    listener.listen(port.port, address, LISTEN_BACKLOG, () => this.#silent.delete(place));
+      listener.close();
+    };
+    this.#bind(listener, { address, port: port.port }).then(() => {
+      this.#silent.delete(place);
+      listener.on('error', onError);
+      // The address may have left while the port was being bound.
+      if (!isWanted()) listener.close();
+    }, onError);
   }
 
   close(): void {

@@ -71,6 +71,7 @@ type StartOptions = Pick<
   readonly clock: Clock;
   /** Called with each server before it listens. */
   readonly prepare?: HttpPortOptions['prepare'];
+  readonly listen?: HttpPortOptions['listen'];
   /** Called when the self-service port was opened or closed. */
   readonly onChange?: () => void;
   readonly selfService?: SelfServiceOptions;
@@ -78,7 +79,7 @@ type StartOptions = Pick<
 
 /** A port that is in use is retried in the background, so that mail clients and the other ports do not wait. */
 export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
-  const { config, clients, clock, certificate: first, prepare, onChange, selfService, ...common } = options;
+  const { config, clients, clock, certificate: first, prepare, listen, onChange, selfService, ...common } = options;
   const { logger, site, certificateFor } = common;
   let certificate = first;
   let isCertified = namesIn(first.certificate);
@@ -97,14 +98,14 @@ export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
     const isOurs = isOursAt(address);
     const loadApp = async (shared: BoundedServer) =>
       (await import('./http.ts')).createAdminApi({ ...common, port, isOurs, shared, ...(isTls && tls()) });
-    return new HttpPort({ place, tls: isTls ? tls : undefined, loadApp, prepare, clock, logger });
+    return new HttpPort({ place, tls: isTls ? tls : undefined, loadApp, prepare, listen, clock, logger });
   });
   if (site !== undefined && ports[0]?.place.address !== clients.address) {
     const place = { address: clients.address, port: clients.api, isTls: false };
     const isWanted = (): boolean => site.settings().fqdn !== '';
     const loadApp = async (shared: BoundedServer) =>
       (await import('./http.ts')).createPublicApi({ site, logger, shared });
-    ports.push(new HttpPort({ place, loadApp, isWanted, prepare, clock, logger }));
+    ports.push(new HttpPort({ place, loadApp, isWanted, prepare, listen, clock, logger }));
   }
   const pagePlace = { address: clients.address, port: switchedPortsOf(clients).selfService };
   const page =
@@ -119,6 +120,7 @@ export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
       },
       isWanted: () => selfService.settings().isEnabled,
       prepare,
+      listen,
       onChange,
       clock,
       logger,

@@ -2,7 +2,6 @@
  * One HTTP listener. If another program has the port, it keeps retrying, and nothing else waits for it. Its app
  * is loaded for the first request, since the ports of many hosts never get one.
  */
-import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Server as TlsServer } from 'node:https';
 import type { Server } from 'node:net';
@@ -10,7 +9,7 @@ import type { FastifyInstance } from 'fastify';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { errorCode, messageOf } from '../../base/problem.ts';
-import { LISTEN_BACKLOG } from '../../base/wire/connection-limiter.ts';
+import { type Listen, listenAt } from '../../base/wire/listen.ts';
 import type { ListeningPort } from '../../platform/network/extra-listeners.ts';
 import {
   type BoundedServer,
@@ -34,6 +33,7 @@ export interface HttpPortOptions {
   readonly isWanted?: () => boolean;
   /** Called with each server before it listens. */
   readonly prepare: ((server: Server) => void) | undefined;
+  readonly listen?: Listen | undefined;
   /** Called when the port was opened or closed. */
   readonly onChange?: (() => void) | undefined;
   readonly clock: Clock;
@@ -80,7 +80,7 @@ export class HttpPort {
   }
 
   async #listen(): Promise<void> {
-    const { place, tls, connections, prepare, onChange, logger } = this.#options;
+    const { place, tls, connections, prepare, listen = listenAt, onChange, logger } = this.#options;
     const { address, port } = place;
     const listener: Listener = openServer(tls?.() ?? {}, connections);
     const { server } = listener;
@@ -88,7 +88,7 @@ export class HttpPort {
     server.on('request', (request, response) => void this.#respond(listener, request, response));
     prepare?.(server);
     try {
-      await once(server.listen({ host: address, port, backlog: LISTEN_BACKLOG }), 'listening');
+      await listen(server, place);
       this.#fault = undefined;
       onChange?.();
     } catch (error) {
