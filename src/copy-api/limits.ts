@@ -163,6 +163,9 @@ export const knownLoginLimits = {
   lifeMs: 12 * HOUR_MS,
   /** How often a password that stays in use is announced again, so that other front ends keep it too. */
   announceEveryMs: HOUR_MS,
+  /** How often a front end looks for open sessions whose announcement is due, and how many it then sends. */
+  refreshMs: 10_000,
+  refreshedAtOnce: 2_000,
   maxEntries: 10_000,
 };
 

@@ -167,7 +167,10 @@ export class Authenticator {
       release();
       end();
     };
-    const cancels = this.heldBy(login).map((account) => this.accounts.watch(account, onChange));
+    const accounts = this.heldBy(login);
+    const cancels = accounts.map((account) => this.accounts.watch(account, onChange));
+    for (const account of accounts)
+      if (account.phc !== null && account.isSingleFactor) cancels.push(this.#known.keepDuringSession(account));
     return release;
   }
 

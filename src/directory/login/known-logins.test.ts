@@ -52,7 +52,7 @@ async function startCluster(t: TestContext) {
       await settle();
       return isRecognised ? 'recognised' : 'hashed';
     };
-    return { finder, logIn };
+    return { finder, known, logIn };
   };
   return { clock, copies, startFrontEnd, first: await startFrontEnd() };
 }
@@ -88,4 +88,19 @@ test('known logins: a front end starts long after the last login: the copy does 
   await first.logIn();
   await clock.advance(knownLoginLimits.lifeMs + 1);
   assert.equal(await (await startFrontEnd()).logIn(), 'hashed');
+});
+
+test('known logins: a session stays open for a day, and through a failover: no front end needs a hash', async (t) => {
+  const { clock, copies, startFrontEnd, first } = await startCluster(t);
+  const standby = await startFrontEnd();
+  await first.logIn();
+  const close = first.known.keepDuringSession(ANNA);
+  await clock.advance(2 * knownLoginLimits.lifeMs);
+  assert.equal(await standby.logIn(), 'recognised');
+  copies.activate('node2', new MemoryStore());
+  await clock.advance(2 * knownLoginLimits.refreshMs);
+  assert.equal(await (await startFrontEnd()).logIn(), 'recognised');
+  close();
+  await clock.advance(knownLoginLimits.lifeMs + 1);
+  assert.equal(await standby.logIn(), 'hashed');
 });

@@ -5,17 +5,21 @@
  */
 
 import { createHmac, timingSafeEqual } from 'node:crypto';
+import { onEveryTick } from '../../base/async/ticks.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
-import type { Clock } from '../../base/clock.ts';
+import type { Cancel, Clock } from '../../base/clock.ts';
 import { decodeBody, encodeBody } from '../../base/wire/method.ts';
 import type { ActiveCopy } from '../../copy-api/client/active-copy.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { copyNotices, loginSeenSchema } from '../../copy-api/copy-protocol.ts';
 import { knownLoginLimits } from '../../copy-api/limits.ts';
 
-export interface StoredPassword {
+interface Owner {
   readonly mailboxId: number;
   readonly storageGroup: string;
+}
+
+export interface StoredPassword extends Owner {
   readonly phc: string;
 }
 
@@ -37,6 +41,9 @@ export class KnownLogins {
   readonly #finders: readonly CopyFinder[];
   /** By storage group and mailbox, least recently seen first. */
   readonly #known = new BoundedMap<string, KnownLogin>(knownLoginLimits.maxEntries);
+  /** One entry for each open session that began with the user's password. */
+  readonly #inUse = new Set<Owner>();
+  #cancelRefresh: Cancel | undefined;
 
   constructor(options: { readonly key: () => Buffer; readonly clock: Clock; readonly finders: readonly CopyFinder[] }) {
     this.#key = options.key;
@@ -71,19 +78,42 @@ export class KnownLogins {
   }
 
   /** Remembers a correct password, and announces it to the other front ends. */
-  seen(proof: Buffer, stored: StoredPassword): void {
+  seen(proof: Buffer, stored: Owner): void {
     const copy = this.#activeCopyOf(stored);
     this.#keep(nameOf(stored), proof, this.#announcementAt(copy));
     copy?.rpc.notify(copyNotices.loginSeen, encodeBody({ mailboxId: stored.mailboxId, proof: proof.toString('hex') }));
   }
 
+  /**
+   * Keeps the user's password known at all front ends until the result is called. A mail program can stay connected for
+   * weeks, and logs in again only when a failover brings all others too.
+   */
+  keepDuringSession({ mailboxId, storageGroup }: Owner): Cancel {
+    const session = { mailboxId, storageGroup };
+    if (this.#inUse.add(session).size === 1)
+      this.#cancelRefresh = onEveryTick(this.#clock, { intervalMs: knownLoginLimits.refreshMs }, () => this.#refresh());
+    return () => {
+      if (this.#inUse.delete(session) && this.#inUse.size === 0) this.#cancelRefresh?.();
+    };
+  }
+
+  #refresh(): void {
+    let announced = 0;
+    for (const owner of this.#inUse) {
+      const known = this.#known.get(nameOf(owner));
+      if (known === undefined || this.#isRecent(known.announced, owner)) continue;
+      this.seen(known.proof, owner);
+      if (++announced === knownLoginLimits.refreshedAtOnce) return;
+    }
+  }
+
   /** A copy that has become active since then does not have the login, and the other front ends let it expire. */
-  #isRecent(announced: Announcement | undefined, stored: StoredPassword): boolean {
+  #isRecent(announced: Announcement | undefined, stored: Owner): boolean {
     if (announced === undefined || announced.epoch !== this.#activeCopyOf(stored)?.epoch) return false;
     return this.#clock.monotonicMs() - announced.atMs < knownLoginLimits.announceEveryMs;
   }
 
-  #activeCopyOf(stored: StoredPassword): ActiveCopy | undefined {
+  #activeCopyOf(stored: Owner): ActiveCopy | undefined {
     return this.#finders.find(({ storageGroup }) => storageGroup === stored.storageGroup)?.active();
   }
 
@@ -96,6 +126,6 @@ export class KnownLogins {
   }
 }
 
-function nameOf({ mailboxId, storageGroup }: Pick<StoredPassword, 'mailboxId' | 'storageGroup'>): string {
+function nameOf({ mailboxId, storageGroup }: Owner): string {
   return `${mailboxId}/${storageGroup}`;
 }
