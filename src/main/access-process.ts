@@ -101,7 +101,8 @@ async function startFronts(parts: RoleParts, dataFolder: string, onChange: () =>
     network: copies,
     clock: machineClock,
     logger,
-    prepare: (server) => parts.proxied.before(server),
+    admission: parts.admission,
+    prepare: parts.prepareForUsers,
     listen: listenShared,
   };
   const imap = await startFront({
@@ -166,6 +167,7 @@ function startHttp(
       return domain === undefined ? undefined : await ofDomain(domain);
     },
     prepare: (server) => proxied.before(server),
+    prepareForUsers: parts.prepareForUsers,
     listen: listenShared,
     config,
     clients,

@@ -1,10 +1,12 @@
 /** The parts that the hub's and the access role's processes have in common, built from the host's configuration. */
 
+import type { Server } from 'node:net';
 import { join } from 'node:path';
 import { descriptionMethods, hostMethods } from '../admin/host-methods.ts';
 import { assert } from '../base/assert.ts';
 import type { Logger } from '../base/logger.ts';
 import { temporaryProblem } from '../base/problem.ts';
+import { Admission } from '../base/wire/admission.ts';
 import type { Network } from '../base/wire/network.ts';
 import { CopyFinder } from '../copy-api/client/copy-finder.ts';
 import { GroupFinders } from '../directory/known-groups.ts';
@@ -20,6 +22,7 @@ import type { ClientPorts, HostConfig } from '../platform/config/config.ts';
 import { copiesIn } from '../platform/network/channels/endpoints.ts';
 import { LocalSockets } from '../platform/network/channels/local-sockets.ts';
 import type { TlsNetwork } from '../platform/network/channels/tls-network.ts';
+import { admitInOrder } from '../platform/network/intercept-connections.ts';
 import { ProxiedConnections } from '../platform/network/proxied-connections.ts';
 import { tuneGarbageCollection } from '../platform/process/gc-tuning.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
@@ -66,6 +69,9 @@ export interface RoleParts {
   readonly internet: () => InternetSettings;
   /** Handles the PROXY protocol on all client ports. */
   readonly proxied: ProxiedConnections;
+  readonly admission: Admission;
+  /** Adds `proxied` and `admission` to a server. Administrators and health probes do not queue behind users. */
+  readonly prepareForUsers: (server: Server) => void;
 }
 
 export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts {
@@ -136,10 +142,15 @@ function loginParts(authenticator: Authenticator, path: string, logger: Logger) 
   return { ...counts, loginsBy: (protocol: LoginProtocol) => countedLogins(counts, protocol) };
 }
 
-function internetParts(dataFolder: string, logger: Logger): Pick<RoleParts, 'internet' | 'proxied'> {
+function internetParts(dataFolder: string, logger: Logger) {
   const internet = localSettings(hostFiles.internet(dataFolder), defaultInternetSettings, machineClock);
   const proxied = new ProxiedConnections({ proxies: () => internet().proxyAddresses, clock: machineClock, logger });
-  return { internet, proxied };
+  const admission = new Admission(machineClock);
+  const prepareForUsers = (server: Server): void => {
+    admitInOrder(server, admission);
+    proxied.before(server);
+  };
+  return { internet, proxied, admission, prepareForUsers };
 }
 
 function readerOf({ finders }: GroupFinders): RoleHandlers['read'] {

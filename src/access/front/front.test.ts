@@ -5,6 +5,7 @@ import getTlsOptions from 'smtp-server/lib/tls-options.js';
 import { silentLogger } from '../../base/logger.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
+import { Admission } from '../../base/wire/admission.ts';
 import type { ConnectionLimits } from '../../base/wire/connection-limiter.ts';
 import { type Channel, networkLimits } from '../../base/wire/network.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
@@ -62,6 +63,7 @@ class FrontStory {
           return network.connect(...where);
         },
       },
+      admission: new Admission(stallProofClock),
       clock: stallProofClock,
       logger: silentLogger,
       limits: () => ({ ...defaultImapSettings, ...options.limits }),

@@ -7,6 +7,7 @@ import tls from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import type { Admission } from '../../base/wire/admission.ts';
 import { ConnectionLimiter, type ConnectionLimits } from '../../base/wire/connection-limiter.ts';
 import { type Listen, type ListenPlace, listenAt } from '../../base/wire/listen.ts';
 import type { Network } from '../../base/wire/network.ts';
@@ -34,6 +35,7 @@ export interface FrontOptions {
   readonly verify: Logins;
   readonly finders: readonly CopyFinder[];
   readonly network: Network;
+  readonly admission: Admission;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Read for each new connection. */

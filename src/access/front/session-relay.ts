@@ -11,6 +11,7 @@ import { scaledMs, unscaledMs } from '../../base/async/timeout-scale.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import type { Admission } from '../../base/wire/admission.ts';
 import { type Channel, frameLength } from '../../base/wire/network.ts';
 import type { ReadScheduler } from '../../base/wire/read-scheduler.ts';
 import type { ActiveCopy } from '../../copy-api/client/active-copy.ts';
@@ -34,6 +35,7 @@ export interface RelayedClient {
 /** Shared by all clients of a front end. */
 export interface RelayParts {
   readonly protocol: Pick<FrontProtocol, 'name' | 'service'>;
+  readonly admission: Admission;
   readonly lanes: CopyLanes;
   readonly unanswered: ReplayBudget;
   readonly reading: ReadScheduler;
@@ -64,6 +66,8 @@ export class SessionRelay {
   #invited = 0;
   /** The deadline of a resume in progress. The new session's first frame clears it. */
   #resumeUntilMs: number | undefined;
+  /** Set until the new session has sent its first frame (admission.ts). */
+  #freePlace: (() => void) | undefined;
   #isCompressed = false;
   #isClosed = false;
 
@@ -79,12 +83,11 @@ export class SessionRelay {
 
   /** Returns false if no copy is reachable. Otherwise it calls `handOver` and starts forwarding. */
   async begin(handOver: () => LoginHandover): Promise<boolean> {
-    const copy = this.#options.finder.active();
-    const channel = copy && (await this.#open(copy));
-    if (copy === undefined || channel === undefined) return false;
+    const opened = await this.#open();
+    if (opened === undefined) return false;
     const { tag, rest } = handOver();
-    this.#join(channel, copy.epoch, { tag });
-    if (rest.length > 0) this.#sendToSession(channel, rest);
+    this.#join(opened.channel, opened.copy.epoch, { tag });
+    if (rest.length > 0) this.#sendToSession(opened.channel, rest);
     this.#options.client.resume();
     return true;
   }
@@ -112,12 +115,24 @@ export class SessionRelay {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#stopWatching?.();
+    this.#leavePlace();
     this.#channel?.close(reason);
     this.#replay.clear();
     this.#options.client.close(reason);
   }
 
-  async #open({ host }: ActiveCopy): Promise<Channel | undefined> {
+  /** Waits for the session's turn, and opens a channel to the copy that is active then. */
+  async #open(): Promise<{ readonly copy: ActiveCopy; readonly channel: Channel } | undefined> {
+    const { admission, finder, mailboxId } = this.#options;
+    this.#freePlace = await admission.session(finder.storageGroup, mailboxId);
+    const copy = this.#isClosed ? undefined : finder.active();
+    const channel = copy && (await this.#connect(copy));
+    if (copy !== undefined && channel !== undefined) return { copy, channel };
+    this.#leavePlace();
+    return undefined;
+  }
+
+  async #connect({ host }: ActiveCopy): Promise<Channel | undefined> {
     const { lanes, finder, logger, protocol } = this.#options;
     try {
       const channel = await lanes.open(copyEndpoint(host, finder.storageGroup), relayLimits.connectTimeoutMs);
@@ -127,6 +142,11 @@ export class SessionRelay {
       logger.warn({ host, error: messageOf(error) }, `${protocol.name}: the active copy cannot be reached`);
     }
     return undefined;
+  }
+
+  #leavePlace(): void {
+    this.#freePlace?.();
+    this.#freePlace = undefined;
   }
 
   /** `input` is replayed to the new session. The previous copy may already have executed it. */
@@ -153,6 +173,7 @@ export class SessionRelay {
     if (this.#channel !== channel) return;
     this.#channel = undefined;
     this.#stopWatching?.();
+    this.#leavePlace();
     channel.close(reason);
     const input = this.#replay.pieces;
     if (this.#resumeState === undefined || input === undefined || this.#isClosed) return this.close(reason);
@@ -171,15 +192,19 @@ export class SessionRelay {
       if (copy === undefined || mayLackSince(copy, epoch)) break;
       // This may be the copy that has just failed, if the failure is not known yet.
       if (copy.epoch <= epoch) await sleep(clock, relayLimits.resumePauseMs);
-      const channel = this.#isClosed ? undefined : await this.#open(copy);
-      if (channel !== undefined) return this.#join(channel, copy.epoch, { tag: '*', resume: state }, input);
-      await sleep(clock, relayLimits.resumePauseMs);
+      const opened = await this.#open();
+      if (opened === undefined) await sleep(clock, relayLimits.resumePauseMs);
+      // Another failover may have happened while the session waited for its turn.
+      else if (mayLackSince(opened.copy, epoch)) opened.channel.close('the copy may lack what the client has seen');
+      else return this.#join(opened.channel, opened.copy.epoch, { tag: '*', resume: state }, input);
+      this.#leavePlace();
     }
     this.close('no copy could resume the session');
   }
 
   #onFrame(channel: Channel, frame: Buffer): void {
     const { client, restMark } = this.#options;
+    this.#leavePlace();
     if (this.#resumeUntilMs !== undefined) client.resume();
     this.#resumeUntilMs = undefined;
     this.#resumeState = undefined;

@@ -8,6 +8,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { openSecureSocket, openSocket, RawClient } from '../../base/testing/raw-client.ts';
 import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
+import { Admission } from '../../base/wire/admission.ts';
 import { Copies, type CopyHost, STORAGE_GROUP } from '../../mailbox/testing/copies.ts';
 import { searchHere } from '../../mailbox/testing/search-here.ts';
 import { defaultSwitchedSettings } from '../../settings/switched-protocols.ts';
@@ -50,6 +51,7 @@ async function story(context: TestContext) {
     storageGroup: STORAGE_GROUP,
   } as const;
   const front = new SwitchedFront({
+    admission: new Admission(stallProofClock),
     ...machine,
     protocol: pop3Protocol,
     label: 'POP3',

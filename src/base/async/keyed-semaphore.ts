@@ -13,6 +13,11 @@ export class KeyedSemaphore<Key> {
     this.#semaphore = new Semaphore(maxTasks);
   }
 
+  /** Whether a task waits for other keys' tasks. */
+  get hasWaiting(): boolean {
+    return this.#semaphore.hasWaiting;
+  }
+
   /** Whether a task of that key runs or waits. */
   has(key: Key): boolean {
     return this.#mutexes.has(key);

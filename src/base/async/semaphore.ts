@@ -14,6 +14,10 @@ export class Semaphore {
     this.#maxBytes = maxBytes;
   }
 
+  get hasWaiting(): boolean {
+    return this.#waiting.length > 0;
+  }
+
   /** `task` starts synchronously if there is capacity. */
   async run<T>(task: () => Promise<T>, sizeBytes = 0): Promise<T> {
     if (this.#waiting.length === 0 && this.#fits(sizeBytes)) this.#acquire(sizeBytes);

@@ -6,6 +6,7 @@ import { isIP, type Server, type Socket } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { AddressSet } from '../../base/wire/address-set.ts';
+import { interceptConnections } from './intercept-connections.ts';
 import { type ProxiedClient, parseProxyHeader } from './proxy-header.ts';
 
 /** A balancer sends its header at once. */
@@ -32,11 +33,7 @@ export class ProxiedConnections {
 
   /** Intercepts the server's connections before its current `connection` listeners get them. */
   before(server: Server): void {
-    const listeners = server.listeners('connection') as ((socket: Socket) => void)[];
-    server.removeAllListeners('connection').on('connection', (socket) => {
-      const handOver = (): void => {
-        for (const listener of listeners) listener.call(server, socket);
-      };
+    interceptConnections(server, (socket, handOver) => {
       if (this.#isProxy(socket.remoteAddress ?? '')) this.#readHeader(socket, handOver);
       else handOver();
     });

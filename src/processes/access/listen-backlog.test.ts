@@ -9,6 +9,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
 import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
+import { Admission } from '../../base/wire/admission.ts';
 import { FurtherListeners } from '../../platform/network/extra-listeners.ts';
 import { defaultImapSettings } from '../../settings/imap-settings.ts';
 
@@ -37,6 +38,7 @@ test('front end: a crowd connects while it is busy: the kernel queues every conn
     verify: async () => ({ outcome: 'wrong' }),
     finders: [],
     network: new MemoryNetwork().host('access'),
+    admission: new Admission(stallProofClock),
     clock: stallProofClock,
     logger: silentLogger,
     limits: () => defaultImapSettings,

@@ -9,6 +9,7 @@ import { imapProtocol } from '../../access/imap/imap-greeting.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
+import { Admission } from '../../base/wire/admission.ts';
 import type { Channel, Network } from '../../base/wire/network.ts';
 import { ReadScheduler } from '../../base/wire/read-scheduler.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
@@ -29,6 +30,7 @@ export interface AccessOptions {
 export function serveAccess({ host, network, clock, finder, random, logger }: AccessOptions): void {
   const parts: RelayParts = {
     protocol: imapProtocol,
+    admission: new Admission(clock),
     lanes: new CopyLanes(network, clock),
     unanswered: new ReplayBudget(),
     reading: new ReadScheduler(clock),

@@ -71,6 +71,8 @@ type StartOptions = Pick<
   readonly clock: Clock;
   /** Called with each server before it listens. */
   readonly prepare?: HttpPortOptions['prepare'];
+  /** Replaces `prepare` for the users' port. */
+  readonly prepareForUsers?: HttpPortOptions['prepare'];
   readonly listen?: HttpPortOptions['listen'];
   /** Called when the self-service port was opened or closed. */
   readonly onChange?: () => void;
@@ -119,7 +121,7 @@ export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
         return createSelfService(selfService, { ...pagePlace, shared, isOurs: isOursAt(clients.address) });
       },
       isWanted: () => selfService.settings().isEnabled,
-      prepare,
+      prepare: options.prepareForUsers,
       listen,
       onChange,
       clock,

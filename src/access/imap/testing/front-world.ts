@@ -6,6 +6,7 @@ import { silentLogger } from '../../../base/logger.ts';
 import { HANG_LIMIT_MS } from '../../../base/testing/hang-limit.ts';
 import { openMemoryFile } from '../../../base/testing/memory-file.ts';
 import { stallProofClock } from '../../../base/testing/stall-proof-clock.ts';
+import { Admission } from '../../../base/wire/admission.ts';
 import { Copies, type CopyHost, STORAGE_GROUP } from '../../../mailbox/testing/copies.ts';
 import { searchHere } from '../../../mailbox/testing/search-here.ts';
 import { defaultImapSettings } from '../../../settings/imap-settings.ts';
@@ -47,6 +48,7 @@ export async function startFrontWorld(context: TestContext): Promise<FrontWorld>
     verify: async ({ user }) => ({ outcome: 'ok', mailboxId, address: user, storageGroup: STORAGE_GROUP }),
     finders: [finder],
     network: copies.network.host('access'),
+    admission: new Admission(stallProofClock),
     limits: () => defaultImapSettings,
   });
   context.after(async () => {
