@@ -7,6 +7,7 @@ import type net from 'node:net';
 import tls from 'node:tls';
 import type { Cancel } from '../../base/clock.ts';
 import { messageOf } from '../../base/problem.ts';
+import { afterFirstBytes, onlyProtocol, writeInPieces } from '../../base/wire/tls-memory.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import type { Logins } from '../../directory/login/authentication.ts';
 import type { LoginResult } from '../../directory/login/login-result.ts';
@@ -39,6 +40,8 @@ export class ClientConnection {
   #exchange: LoginExchange | undefined;
   /** Set while the session is paused because the client reads too slowly. */
   #cancelUnreadTimeout: Cancel | undefined;
+  /** The writes that the kernel has accepted for the client. */
+  #takenWrites = 0;
   #relay: SessionRelay | undefined;
   #isJoined = false;
   #releaseAccount: Cancel | undefined;
@@ -133,9 +136,18 @@ export class ClientConnection {
   }
 
   #beginTls(onSecure: () => void): void {
+    afterFirstBytes(this.#socket, () => {
+      if (this.#closed) this.#socket.resume();
+      else this.#secure(onSecure);
+    });
+  }
+
+  #secure(onSecure: () => void): void {
     const { socket, secureContext, protocol } = this.#options;
     // Strict ALPN makes the handshake fail for a browser that was redirected here (ALPACA).
-    const secured = new tls.TLSSocket(socket, { isServer: true, secureContext, ALPNProtocols: [protocol.name] });
+    const options = { isServer: true, secureContext, ALPNCallback: onlyProtocol(protocol.name) };
+    const secured = new tls.TLSSocket(socket, options);
+    writeInPieces(secured);
     secured.on('error', (error) => this.close(messageOf(error)));
     secured.on('close', () => this.close('the client left'));
     secured.once('secure', () => {
@@ -221,7 +233,10 @@ export class ClientConnection {
     return {
       send: (bytes, taken) => {
         this.#gather();
-        this.#stream.write(bytes, taken);
+        this.#stream.write(bytes, () => {
+          this.#takenWrites += 1;
+          taken();
+        });
         if (this.#stream.writableLength <= connectionLimits.highWaterBytes) return true;
         this.#watchReader();
         return false;
@@ -235,20 +250,15 @@ export class ClientConnection {
 
   /** Disconnects a client that reads nothing at all within the timeout. A slow reader stays. */
   #watchReader(): void {
-    const unread = this.#takenBytes();
+    const takenWrites = this.#takenWrites;
     this.#cancelUnreadTimeout ??= this.#options.clock.after(connectionLimits.unreadTimeoutMs, () => {
       this.#cancelUnreadTimeout = undefined;
-      if (this.#takenBytes() > unread) return this.#watchReader();
+      if (this.#takenWrites > takenWrites) return this.#watchReader();
       const { logger, protocol, socket } = this.#options;
       logger.info({ remoteAddress: this.#remoteAddress }, `${protocol.name}: disconnected a client that does not read`);
       socket.destroy();
       this.close('the client reads nothing');
     });
-  }
-
-  /** The bytes that the kernel has accepted for the client. */
-  #takenBytes(): number {
-    return this.#stream.bytesWritten - this.#stream.writableLength;
   }
 
   #onDrain(): void {

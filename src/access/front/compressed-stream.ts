@@ -20,7 +20,6 @@ export class CompressedStream extends Duplex {
   readonly #turns: ReadScheduler;
   readonly #inflater = createInflateRaw({ chunkSize: compressionLimits.inflatedChunkBytes });
   #dictionary: Buffer = Buffer.alloc(0);
-  #takenBytes = 0;
 
   /** Becomes the only reader of `socket`. Input that is invalid or ends the DEFLATE stream is an error. */
   constructor(socket: net.Socket, turns: ReadScheduler) {
@@ -33,11 +32,6 @@ export class CompressedStream extends Duplex {
     inflater.on('end', () => this.destroy(new Error('The compressed stream has ended')));
     socket.once('close', () => this.destroy());
     socket.pipe(inflater, { end: false });
-  }
-
-  /** Includes queued bytes, as net.Socket does. */
-  get bytesWritten(): number {
-    return this.#takenBytes + this.writableLength;
   }
 
   override _read(): void {
@@ -76,7 +70,6 @@ export class CompressedStream extends Duplex {
     const piece = bytes.subarray(0, compressionLimits.pieceBytes);
     this.#socket.write(this.#deflated(piece), (error) => {
       if (error) return done(error);
-      this.#takenBytes += piece.length;
       this.#turns.spend(piece.length * compressionLimits.workFactor, () =>
         this.#send(bytes.subarray(piece.length), done),
       );

@@ -89,6 +89,7 @@ export class Output {
   /** `rest` is the resume state after this output. */
   async flush(rest?: ReportedResumeState): Promise<void> {
     this.#sealText();
+    this.buffer.release();
     if (this.#partsBytes === 0) return;
     const parts = this.#parts;
     this.#parts = [];

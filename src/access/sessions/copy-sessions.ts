@@ -118,7 +118,8 @@ export class CopySessions {
         channel.close('the session ended');
       },
       onRest: (rest) => responses.sendState(rest),
-      connectionId: Buffer.from(restMark, 'hex'),
+      // `Buffer.from` would pin 64 KiB of Node's shared pool for as long as the session lasts.
+      connectionId: Buffer.alloc(restMark.length / 2, restMark, 'hex'),
     };
   }
 }

@@ -24,7 +24,8 @@ export interface StoredPassword extends Owner {
 }
 
 interface KnownLogin {
-  readonly proof: Buffer;
+  /** In hex. A buffer would pin 64 KiB of Node's shared pool for hours. */
+  readonly proof: string;
   readonly untilMs: number;
   /** The last notice of it that this front end sent or received. Absent if no copy was active. */
   readonly announced: Announcement | undefined;
@@ -57,7 +58,7 @@ export class KnownLogins {
     finder.onLoginSeen((body) => {
       const { mailboxId, proof } = decodeBody(loginSeenSchema, body);
       const name = nameOf({ mailboxId, storageGroup: finder.storageGroup });
-      this.#keep(name, Buffer.from(proof, 'hex'), this.#announcementAt(finder.active()));
+      this.#keep(name, proof, this.#announcementAt(finder.active()));
     });
   }
 
@@ -71,8 +72,8 @@ export class KnownLogins {
     const name = nameOf(stored);
     const known = this.#known.get(name);
     if (known === undefined || known.untilMs < this.#clock.monotonicMs()) return false;
-    if (!timingSafeEqual(known.proof, proof)) return false;
-    if (this.#isRecent(known.announced, stored)) this.#keep(name, proof, known.announced);
+    if (!timingSafeEqual(Buffer.from(known.proof, 'hex'), proof)) return false;
+    if (this.#isRecent(known.announced, stored)) this.#keep(name, known.proof, known.announced);
     else this.seen(proof, stored);
     return true;
   }
@@ -80,7 +81,7 @@ export class KnownLogins {
   /** Remembers a correct password, and announces it to the other front ends. */
   seen(proof: Buffer, stored: Owner): void {
     const copy = this.#activeCopyOf(stored);
-    this.#keep(nameOf(stored), proof, this.#announcementAt(copy));
+    this.#keep(nameOf(stored), proof.toString('hex'), this.#announcementAt(copy));
     copy?.rpc.notify(copyNotices.loginSeen, encodeBody({ mailboxId: stored.mailboxId, proof: proof.toString('hex') }));
   }
 
@@ -121,7 +122,7 @@ export class KnownLogins {
     return copy && { epoch: copy.epoch, atMs: this.#clock.monotonicMs() };
   }
 
-  #keep(name: string, proof: Buffer, announced: Announcement | undefined): void {
+  #keep(name: string, proof: string, announced: Announcement | undefined): void {
     this.#known.set(name, { proof, untilMs: this.#clock.monotonicMs() + knownLoginLimits.lifeMs, announced });
   }
 }

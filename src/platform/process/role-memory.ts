@@ -27,8 +27,11 @@ export const roleMemory = {
    * With a smaller young generation, V8 copies each waiting message's objects twice: a seventh of a busy hub's work.
    */
   hub: { ...USUAL, youngMib: 16 },
-  /** Each password check uses 19 MiB, and takes a fifth longer in newly mapped memory. */
-  access: { ...USUAL, blockMib: 20, keptMib: 24 },
+  /**
+   * The 19 MiB of a password check are newly mapped, although it then takes a fifth longer. In an arena they would stay
+   * resident, and sockets would move into them.
+   */
+  access: USUAL,
 } as const;
 
 /**

@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import type { SecureContext, SecureContextOptions } from 'node:tls';
 import { callbackify } from 'node:util';
 import { adminLimits } from '../../admin/limits.ts';
+import { afterFirstBytes, onlyProtocol, writeInPieces } from '../../base/wire/tls-memory.ts';
 import { ConnectionBounds, type ConnectionLimits } from './connection-bounds.ts';
 
 export interface ServerCertificate {
@@ -52,9 +53,11 @@ export function openServer(
       : createTlsServer({
           ...timeouts,
           handshakeTimeout: httpSilenceMs,
+          ALPNCallback: onlyProtocol('http/1.1'),
           ...secureOptions(certificate),
           ...(certificateFor && { SNICallback: callbackify(certificateFor) }),
         });
+  if (certificate !== undefined) keepSocketsSmall(server);
   server.maxConnections = connections.total;
   // This event has the TCP socket, so connections count even before their TLS handshake.
   server.on('connection', (socket: Socket) => {
@@ -63,6 +66,17 @@ export function openServer(
     socket.once('close', () => bounds.closed(key));
   });
   return { server, bounds };
+}
+
+/** Call it while the server's only `connection` listener is Node's, which starts TLS. */
+function keepSocketsSmall(server: Server): void {
+  const [startTls] = server.listeners('connection');
+  server.removeAllListeners('connection').on('connection', (socket: Socket) => {
+    const close = (): void => void socket.destroy();
+    socket.on('error', close).setTimeout(adminLimits.httpSilenceMs, close);
+    afterFirstBytes(socket, () => startTls?.call(server, socket.setTimeout(0, close)));
+  });
+  server.prependListener('secureConnection', writeInPieces);
 }
 
 /** The key is the same for a TCP socket and for the TLS socket on top of it. */

@@ -50,6 +50,11 @@ export class ResponseBuffer {
     return taken;
   }
 
+  /** Call it after `take`. The free space is part of Node's shared pool, of which an idle session would pin 64 KiB. */
+  release(): void {
+    this.#begin(NOTHING, false);
+  }
+
   #begin(bytes: Buffer, isBlock: boolean): void {
     this.#bytes = bytes;
     this.#isBlock = isBlock;
