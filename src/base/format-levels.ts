@@ -22,4 +22,8 @@ export const HIGHEST_LEVEL = 10;
  * `npm run reference` turns the comment of each into a row of docs/operations/upgrade.md. It has the form "What is
  * written. Below: the behaviour below that level.", in Markdown with links from the repository's root.
  */
-export const neededLevel = {};
+export const neededLevel = {
+  // The request for the accounts that have changed. Below: while a copy of the last release is active, front ends check
+  // all sessions of its storage group after each change.
+  changedAccounts: 10,
+};

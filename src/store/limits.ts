@@ -111,6 +111,8 @@ export const MAX_GROUP_RECIPIENTS = 10_000;
 /** A claim of an address (recipients/address-claims.ts) that nobody releases ends after this time. */
 export const ADDRESS_CLAIM_MS = 2 * MINUTE_MS;
 export const MAX_ADDRESS_CLAIMS = 100_000;
+/** A front end that has missed more changes of accounts than this checks all its sessions. */
+export const REMEMBERED_ACCOUNT_CHANGES = 2_000;
 /** Users who have full access to one mailbox. */
 export const MAX_DELEGATES = 1_000;
 /** Users whose groups are remembered, while a group has full access to a mailbox. */

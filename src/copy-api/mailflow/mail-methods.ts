@@ -1,6 +1,7 @@
 /** Requests of hubs and front ends to the active copy: deliveries, recipients, logins and accounts. */
 
 import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
 import { BYTES, defineMethod } from '../../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../../base/wire/schemas.ts';
 import { byCommands, byFrontEnds, byHubs, mailboxGuid } from '../copy-protocol.ts';
@@ -126,6 +127,13 @@ export const mailMethods = {
       /** In the order of the request. Null if the account is gone, locked to its owner, or not open to the delegate. */
       accounts: v.array(v.nullable(account)),
     }),
+  }),
+  /** The accounts that have changed between an earlier `version` and the current one. Null if any may have. */
+  changedAccounts: defineMethod('changed-accounts', {
+    ...byFrontEnds,
+    level: neededLevel.changedAccounts,
+    request: v.strictObject({ sinceVersion: v.number() }),
+    response: v.object({ version: v.number(), mailboxIds: v.nullable(v.array(count)) }),
   }),
 
   /**

@@ -7,6 +7,7 @@ import { Problem } from '../../base/problem.ts';
 import { encodeBody } from '../../base/wire/method.ts';
 import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
+import { REMEMBERED_ACCOUNT_CHANGES } from '../../store/limits.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, newDelivery } from '../../store/testing/store-world.ts';
 import { loginWorld, makeUser } from '../testing/login-world.ts';
@@ -23,11 +24,19 @@ async function story(held: Partial<HeldAccount> = {}) {
     timers.add(fire);
     return () => void timers.delete(fire);
   };
-  const handler = handlersOver(store)[mailMethods.accounts.name] ?? assert.fail();
+  const copy = { store, isLastRelease: false };
+  const askCopy = async ({ name }: { name: string }, request: object) =>
+    JSON.parse(String(await handlersOver(copy.store)[name]?.(encodeBody(request), 'hub')));
+  const checked: number[] = [];
   const watch = new AccountWatch({
     clock: { monotonicMs: () => 0, wallMs: () => 0, after },
     logger: silentLogger,
-    ask: async (_group, request) => JSON.parse(String(await handler(encodeBody(request), 'hub'))),
+    ask: (_group, request) => {
+      checked.push(...request.mailboxIds);
+      return askCopy(mailMethods.accounts, request);
+    },
+    askForChanges: async (_group, sinceVersion) =>
+      copy.isLastRelease ? undefined : askCopy(mailMethods.changedAccounts, { sinceVersion }),
   });
   let hasEnded = false;
   const release = watch.watch({ storageGroup: 'first', mailboxId: id, guid, phc: 'first', ...held }, () => {
@@ -40,7 +49,7 @@ async function story(held: Partial<HeldAccount> = {}) {
     await setImmediate();
     return hasEnded;
   };
-  return { store, id, look, release, timers };
+  return { store, id, look, release, timers, copy, checked, watch };
 }
 
 type Story = Awaited<ReturnType<typeof story>>;
@@ -73,6 +82,48 @@ for (const [what, change] of changes) {
     assert.equal(await open.look(), true);
   });
 }
+
+/** Ben has a session too, and both have been checked once. */
+async function twoSessions() {
+  const open = await story();
+  const ben = await open.store.createMailbox({ address: 'ben@example.test', displayName: '', credential: 'first' });
+  open.watch.watch({ storageGroup: 'first', mailboxId: ben.id, guid: ben.guid, phc: 'first' }, () => undefined);
+  await open.look();
+  open.checked.length = 0;
+  return { ...open, benId: ben.id };
+}
+
+test('accounts: another account changes: only its sessions are checked', async () => {
+  const { store, look, checked, benId } = await twoSessions();
+  await store.setCredential(benId, 'second');
+  assert.deepEqual([await look(), await look(), checked], [false, false, [benId]]);
+});
+
+test('accounts: more changes than the copy remembers: the session of the forgotten one ends', async () => {
+  const { store, id, look, benId } = await twoSessions();
+  await store.setCredential(id, 'second');
+  for (let count = 0; count < REMEMBERED_ACCOUNT_CHANGES; count++) await store.setCredential(benId, `new ${count}`);
+  assert.equal(await look(), true);
+});
+
+test('accounts: a copy of the last release: all sessions are checked after a change', async () => {
+  const { store, id, look, copy, checked, benId } = await twoSessions();
+  copy.isLastRelease = true;
+  await store.setCredential(benId, 'second');
+  assert.deepEqual([await look(), checked], [false, [id, benId]]);
+});
+
+test('accounts: a failover loses the password of a session, and others change since: the session ends', async () => {
+  const { store, id, look, copy } = await story({ phc: 'lost' });
+  await store.setCredential(id, 'lost');
+  assert.equal(await look(), false);
+  // The same seed gives Anna the same id and GUID.
+  copy.store = makeWorld({ journal: new MemoryJournal({ epoch: 2 }) }).store;
+  for (const address of [ADDRESS, 'ben@example.test'])
+    await copy.store.createMailbox({ address, displayName: '', credential: 'first' });
+  await copy.store.setCredential(id + 1, 'second');
+  assert.equal(await look(), true);
+});
 
 test('accounts: a new password while the old one was being checked: the session ends at the first look', async () => {
   assert.equal(await (await story({ phc: 'earlier' })).look(), true);

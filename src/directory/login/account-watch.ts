@@ -1,12 +1,13 @@
 /**
- * Ends sessions whose account has changed. The front end polls each storage group every second for any change, and only
- * then for its sessions' accounts. Polling misses nothing over a failover. Without a response, sessions continue.
+ * Ends sessions whose account has changed. The front end polls each storage group every second for any change, then asks
+ * which accounts have changed, and checks their sessions. If the copy cannot tell, as after a failover, it checks all,
+ * in batches. So polling misses nothing. Without a response, sessions continue.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
-import type { AccountsRequest, AccountsResponse } from './account-requests.ts';
+import type { AccountsRequest, AccountsResponse, ChangedAccounts } from './account-requests.ts';
 import { isSamePassword } from './imported-credential.ts';
 
 export const accountWatchLimits = {
@@ -43,6 +44,7 @@ export interface HeldAccount {
 
 export interface AccountWatchOptions {
   readonly ask: (storageGroup: string, request: AccountsRequest) => Promise<AccountsResponse | undefined>;
+  readonly askForChanges: (storageGroup: string, sinceVersion: number) => Promise<ChangedAccounts | undefined>;
   /** The organisation's setting; false if absent. */
   readonly requiresSecondFactor?: (() => boolean) | undefined;
   readonly clock: Clock;
@@ -113,7 +115,9 @@ export class AccountWatch {
     if (this.#options.requiresSecondFactor?.())
       for (const session of sessions) if (session.isSingleFactor) this.#end(session);
     const now = await this.#options.ask(storageGroup, { mailboxIds: [] });
-    const due = now === undefined ? [] : sessions.filter(({ version }) => version !== now.version);
+    if (now === undefined) return;
+    const outdated = sessions.filter(({ version }) => version !== now.version);
+    const due = await this.#skipUnchanged(storageGroup, outdated);
     while (due.length > 0) {
       const some = due.splice(0, directoryLimits.maxAccountsAtOnce);
       const response = await this.#options.ask(storageGroup, questionAbout(some));
@@ -125,6 +129,21 @@ export class AccountWatch {
         if (!stillHolds(session, account)) this.#end(session);
       }
     }
+  }
+
+  /** Returns the sessions that need a check, and gives the others the current version. */
+  async #skipUnchanged(storageGroup: string, sessions: readonly Session[]): Promise<Session[]> {
+    const due: Session[] = [];
+    for (const [version, alike] of Map.groupBy(sessions, (session) => session.version)) {
+      const changes = version === undefined ? undefined : await this.#options.askForChanges(storageGroup, version);
+      const changed = new Set(changes?.mailboxIds);
+      for (const session of alike) {
+        // A delegate's right may also depend on nested groups, which the session does not name.
+        if (!changes?.mailboxIds || changed.has(session.mailboxId) || session.userGuid !== undefined) due.push(session);
+        else session.version = changes.version;
+      }
+    }
+    return due;
   }
 
   /** Checks the sessions one at a time, to leave the directory's capacity to logins. */

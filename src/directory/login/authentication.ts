@@ -26,7 +26,7 @@ import { queryCandidates } from '../locator.ts';
 import type { LimitedDomains } from '../user-directory/domain-capacity.ts';
 import { mailboxOfUser } from '../user-directory/mailbox-of-user.ts';
 import type { UserDirectory } from '../user-directory/user-directory.ts';
-import { askAboutAccounts } from './account-requests.ts';
+import { askAboutAccounts, askForChangedAccounts } from './account-requests.ts';
 import { AccountWatch, type HeldAccount } from './account-watch.ts';
 import { FailureDelays } from './failure-delays.ts';
 import { HashScheduler } from './hash-scheduler.ts';
@@ -154,6 +154,10 @@ export class Authenticator {
         const finder = finders.find((each) => each.storageGroup === storageGroup);
         // A storage group that was removed has no accounts.
         return finder === undefined ? { version: -1, accounts: [] } : await askAboutAccounts(finder, request);
+      },
+      askForChanges: async (storageGroup, sinceVersion) => {
+        const finder = finders.find((each) => each.storageGroup === storageGroup);
+        return finder && (await askForChangedAccounts(finder, sinceVersion));
       },
     });
   }

@@ -51,6 +51,10 @@ export const mailHandlers: readonly CopyHandler[] = [
     });
     return { version: recipients.accountsVersion(), accounts };
   }),
+  committed(mailMethods.changedAccounts, ({ recipients }, { sinceVersion }) => ({
+    version: recipients.accountsVersion(),
+    mailboxIds: recipients.accountsChangedSince(sinceVersion) ?? null,
+  })),
   committed(mailMethods.holders, (store, { identity, addresses }) => ({
     isKept: true,
     own: (identity === null ? undefined : store.recipients.identities.addressOf(identity)) ?? null,

@@ -130,6 +130,7 @@ export class MemoryStore implements CopyStore {
     account: () => ({ generation: 0, lockedMs: null }),
     isLockedByOperator: () => false,
     accountsVersion: () => 0,
+    accountsChangedSince: () => [],
     limitedAddresses: () => [],
     setLocked: async () => undefined,
     rename: async () => undefined,

@@ -62,6 +62,8 @@ export interface Recipients {
   isLockedByOperator(mailboxId: number): boolean;
   /** Changes with every change that may end a session, and with every epoch. */
   accountsVersion(): number;
+  /** The ids whose accounts have changed since that version. Undefined if any may have. */
+  accountsChangedSince(version: number): readonly number[] | undefined;
   /** A locked mailbox still receives mail. Problem('MailboxNotFound') */
   setLocked(mailboxId: number, isLocked: boolean): Promise<void>;
   /** The unlocked accounts that have recently exceeded their sending limits. */
@@ -191,6 +193,10 @@ export class StoredRecipients implements Recipients {
 
   accountsVersion(): number {
     return this.#queries.accounts.changedLsn;
+  }
+
+  accountsChangedSince(version: number): readonly number[] | undefined {
+    return this.#queries.accounts.changedSince(version);
   }
 
   setLocked(mailboxId: number, isLocked: boolean): Promise<void> {

@@ -1,8 +1,10 @@
 /** The table `account`. A mailbox without a row has an open account. */
 import type { StatementSync } from 'node:sqlite';
+import { BoundedMap } from '../../../base/bounded-map.ts';
 import type { Database } from '../../database/database.ts';
 import { wholeRow } from '../../database/row-sum.ts';
 import type { Fact, FactOf, FactType } from '../../facts.ts';
+import { REMEMBERED_ACCOUNT_CHANGES } from '../../limits.ts';
 import type { Account } from './account-facts.ts';
 
 const OPEN: Account = { generation: 0, lockedMs: null };
@@ -27,6 +29,8 @@ export class AccountRows {
   readonly #set: () => StatementSync;
   /** No change that ends a session was recorded after this LSN. */
   changedLsn: number;
+  /** By an earlier `changedLsn`: the mailboxes of the change that followed it. */
+  readonly #changes = new BoundedMap<number, number[]>(REMEMBERED_ACCOUNT_CHANGES, { weightOf: (ids) => ids.length });
 
   constructor(database: Database) {
     this.#database = database;
@@ -47,6 +51,21 @@ export class AccountRows {
 
   /** Call this with the applied facts. `lsn` belongs to the last one. */
   note(facts: readonly Fact[], lsn: number): void {
-    if (facts.some(({ type }) => MAY_END_SESSIONS.has(type))) this.changedLsn = lsn;
+    const changes = facts.filter(({ type }) => MAY_END_SESSIONS.has(type));
+    if (changes.length === 0) return;
+    const mailboxIds = changes.flatMap((fact) => ('mailboxId' in fact ? fact.mailboxId : []));
+    // A setting of the organisation may affect every account.
+    if (mailboxIds.length < changes.length) this.#changes.clear();
+    else this.#changes.set(this.changedLsn, mailboxIds);
+    this.changedLsn = lsn;
+  }
+
+  /**
+   * The mailboxes and groups that have changed since `changedLsn` was `lsn`. Undefined if any may have: `lsn` is too
+   * old, or comes from another copy, whose last changes may be lost.
+   */
+  changedSince(lsn: number): readonly number[] | undefined {
+    if (lsn !== this.changedLsn && !this.#changes.has(lsn)) return undefined;
+    return [...new Set(this.#changes.entries().flatMap(([before, ids]) => (before >= lsn ? ids : [])))];
   }
 }
