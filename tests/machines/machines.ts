@@ -19,7 +19,7 @@ import { endDemo } from '../support/end-demo.ts';
 import { lastWordsIn } from '../support/last-words.ts';
 import { NetworkLab } from '../support/network-lab.ts';
 import { mountDisk } from '../support/own-disk.ts';
-import { HOLDFAST, runHoldfast, runProgram } from '../support/program.ts';
+import { HOLDFAST, runProgram } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 import { ANNA, type Attempt } from './client-program.ts';
 import { FENCE_PORT, FILES_PORT } from './shared-files.ts';
@@ -59,15 +59,27 @@ export interface Shape {
   readonly alsoReadAt?: readonly string[];
   /** Of each wait for the cluster, if a machine is too slow for the usual limit. */
   readonly waitLimitMs?: number;
+  /** The `holdfast` command. Absent: the working tree's. */
+  readonly program?: string;
+  /** The folder that gets the machines' files. Absent: the temporary folder. */
+  readonly parent?: string;
+  /** Their names. Absent: one. */
+  readonly storageGroups?: readonly string[];
 }
 
-function planOf({ moving, nodeRoles, third, sharesStorage = false }: Shape, root: string): object {
+/** A test, or a benchmark. */
+interface Owner {
+  after(cleanUp: () => void): void;
+}
+
+function planOf({ moving, nodeRoles, third, sharesStorage = false, storageGroups }: Shape, root: string): object {
   const [first, second] = NODES;
   return {
     cluster: 'corp',
     server: 'mbx01',
     ...(moving === undefined ? {} : { address: moving }),
     acceptedDomains: ['example.org'],
+    storageGroups,
     hosts: [
       { name: first, roles: nodeRoles, address: '192.0.2.11' },
       { name: second, roles: nodeRoles, address: '192.0.2.12' },
@@ -96,15 +108,18 @@ function planOf({ moving, nodeRoles, third, sharesStorage = false }: Shape, root
 }
 
 export class Machines {
-  readonly root = mkdtempSync(join(tmpdir(), 'holdfast-lab-'));
+  readonly root: string;
   readonly lab = new NetworkLab(['public', 'private']);
   readonly attempts: Attempt[] = [];
   readonly #services = new Map<string, ChildProcess>();
   readonly #shape: Shape;
+  readonly #program: string;
   #load: ChildProcess | undefined;
 
-  private constructor(t: TestContext, shape: Shape) {
+  private constructor(t: Owner, shape: Shape) {
+    this.root = mkdtempSync(join(shape.parent ?? tmpdir(), 'holdfast-lab-'));
     this.#shape = shape;
+    this.#program = shape.program ?? HOLDFAST;
     const reaper = spawn(process.execPath, [REAPER, this.root], {
       detached: true,
       stdio: ['pipe', 'ignore', 'inherit'],
@@ -126,7 +141,7 @@ export class Machines {
   }
 
   /** All are up, and Anna has a mailbox. */
-  static async startIdle(t: TestContext, shape: Shape): Promise<Machines> {
+  static async startIdle(t: Owner, shape: Shape): Promise<Machines> {
     const machines = new Machines(t, shape);
     const hosts = [...NODES, shape.third.name];
     if (shape.sharesStorage === true) machines.#serveFiles();
@@ -184,7 +199,8 @@ export class Machines {
   async #form(hosts: readonly string[]): Promise<void> {
     const path = join(this.root, 'cluster.yaml');
     writeFileSync(path, stringify(planOf(this.#shape, this.root)));
-    const { code, stderr } = await runHoldfast(['form-cluster', '--plan', path, '--to', join(this.root, 'corp')]);
+    const words = ['form-cluster', '--plan', path, '--to', join(this.root, 'corp')];
+    const { code, stderr } = await runProgram(this.#program, words);
     assert.equal(code, 0, stderr);
     // No host runs on it: the commands ask those that answer.
     cpSync(this.folder(NODES[0]), this.#administrator, { recursive: true });
@@ -203,7 +219,7 @@ export class Machines {
   /** As the machine's system does it: first what is to be mounted, seen by this machine alone. */
   start(host: string): void {
     const output = openSync(this.logOf(host), 'a');
-    const service = [HOLDFAST, 'host', '--data', this.folder(host)];
+    const service = [this.#program, 'host', '--data', this.folder(host)];
     const hasFiles = this.#shape.sharesStorage === true && host !== this.#shape.third.name;
     const words = [
       'netns',
@@ -274,7 +290,7 @@ export class Machines {
 
   /** Asked from the client's machine. */
   async cmdlet(...words: readonly string[]): Promise<readonly Row[]> {
-    const at = ['netns', 'exec', this.lab.space('client'), HOLDFAST];
+    const at = ['netns', 'exec', this.lab.space('client'), this.#program];
     const { code, stdout, stderr } = await runProgram('ip', [
       ...at,
       ...words,
