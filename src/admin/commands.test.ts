@@ -180,6 +180,7 @@ test('server status: in order: Online, the active machine owns the quorum', asyn
     Addresses: [],
     FailedResources: [],
     Protection: ['new mail is on two machines: mbx01-node1, mbx01-node2'],
+    SpreadAddresses: false,
     OperationalReplicationHostNames: ['mbx01-node1', 'mbx01-node2'],
     FailedReplicationHostNames: [],
     InUseReplicationHostNames: ['mbx01-node1', 'mbx01-node2'],

@@ -7,6 +7,7 @@
 import type { TrainingCounts } from '../access/spam-trainer.ts';
 import type { TurnTimes } from '../base/async/turns.ts';
 import type { Method } from '../base/wire/method.ts';
+import type { AwaitedShare } from '../cluster/addresses/address-manager.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
 import type { EtcdSpaceReport } from '../cluster/etcd/etcd-space.ts';
 import type { ClusterNetwork, NetworkHost } from '../cluster/networks/cluster-network.ts';
@@ -259,6 +260,8 @@ export interface HostCondition {
   readonly jobTurns?: TurnTimes;
   /** Why it lacks a floating address that it should hold, or is not its only holder (Set-ClusteredMailboxServer). */
   readonly addressFault?: string;
+  /** The floating addresses that it is going to take. */
+  readonly awaitedShares?: readonly AwaitedShare[] | undefined;
   /** True if a log line has been waiting for the disk for seconds. */
   readonly isLogHung: boolean;
   /** Why the systemd unit that runs the service will not start at the next boot. */

@@ -26,4 +26,7 @@ export const neededLevel = {
   // The request for the accounts that have changed. Below: while a copy of the last release is active, front ends check
   // all sessions of its storage group after each change.
   changedAccounts: 10,
+  // The holders of [spread floating addresses](docs/guide/floating-address.md#spreading-addresses-over-nodes).
+  // Below: one node holds all addresses of a list, and `-SpreadAddresses:true` is refused.
+  spreadAddresses: 10,
 };

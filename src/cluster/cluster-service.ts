@@ -226,6 +226,7 @@ export class ClusterService implements CopyRequests {
       isSuperseded: this.#session.isSuperseded,
       isEvicted: this.#isEvicted,
       resources: new Map(resources),
+      awaitedShares: this.#addresses?.awaited ?? [],
       overload: this.#overload.report(this.#clock.monotonicMs()),
     };
   }

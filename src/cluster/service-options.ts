@@ -2,7 +2,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Problem } from '../base/problem.ts';
-import type { AddressPort } from './addresses/address-manager.ts';
+import type { AddressPort, AwaitedShare } from './addresses/address-manager.ts';
 import type { Announcements } from './heartbeat/announcements.ts';
 import type { FenceHost } from './ownership/fencing.ts';
 import type { OverloadReport } from './ownership/overload-watch.ts';
@@ -48,6 +48,7 @@ export interface ServiceStatus {
   readonly isEvicted: boolean;
   /** Set while this host is too slow to keep its lease. */
   readonly overload?: OverloadReport | undefined;
+  readonly awaitedShares: readonly AwaitedShare[];
   readonly resources: ReadonlyMap<
     string,
     { readonly activeEpoch: number | null; readonly waitReason: string | undefined }

@@ -162,7 +162,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   parts.timeouts.follow(cluster.timing);
   const { copies, jobs, keeper } = openSupervisors(parts, cluster, { register, onLost, onBack });
   const frontEnds = new HostFrontEnds({ ...parts, areCopiesOpen: () => areOpen(copies), clock: machineClock });
-  const addresses = new HostAddresses({ config, frontEnds, networks, cluster, links, clock: machineClock, logger });
+  const addresses = new HostAddresses({ ...parts, frontEnds, copies, networks, cluster, links, clock: machineClock });
   const onChanged = (): void => {
     networks.hostsChanged();
     network.placesChanged();
@@ -250,6 +250,7 @@ function openSupervisors(
 function reportsOf({ host }: HostConfig, votes: HostRegister, cluster: ClusterService, tasks: () => BackgroundTasks) {
   return {
     overload: () => cluster.status().overload,
+    awaitedShares: () => cluster.status().awaitedShares,
     etcdFault: () => etcdFault(votes.register, machineClock),
     etcdSpace: votes.etcdSpace,
     keyFault: () => tasks().credentials.fault,
@@ -429,7 +430,12 @@ function openClusterService(
     wakeKeeper: (host) => wakeKeeper(network, host),
     fence: (host, command) =>
       runShellCommand(command, { environment: { HOLDFAST_FENCE_HOST: host }, timeoutMs: FENCE_LIMIT_MS }),
-    addresses: { frontEnd: () => addresses().frontEnd(), hold: (held) => addresses().hold(held) },
+    addresses: {
+      frontEnd: () => addresses().frontEnd(),
+      reaches: (storageGroup) => addresses().reaches(storageGroup),
+      frontEndsAt: (storageGroup, copy) => addresses().frontEndsAt(storageGroup, copy),
+      hold: (held) => addresses().hold(held),
+    },
     onSuperseded: () =>
       fail(
         `Cannot continue as ${config.host}: another process with this host's name has joined the cluster, or this ` +

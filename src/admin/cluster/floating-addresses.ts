@@ -1,10 +1,14 @@
 /** The parameters, checks and change of floating addresses, for a clustered mailbox server or the cluster. */
 import { z } from 'zod';
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { setAddresses } from '../../cluster/addresses/address-changes.ts';
 import { addressOwner, addressOwners, CLUSTER } from '../../cluster/addresses/address-owners.ts';
+import { canSpread, sharesOf } from '../../cluster/addresses/address-shares.ts';
 import { bareAddress } from '../../cluster/addresses/floating-address.ts';
+import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { FloatingAddresses, RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { Column } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 import { name } from '../parameters/schemas.ts';
@@ -23,18 +27,35 @@ export const addressParameters = {
     .describe(
       'For clouds: a program on each machine that moves the addresses, run as PROGRAM add ADDRESS and PROGRAM remove ADDRESS. none: the machines do it themselves.',
     ),
+  SpreadAddresses: z
+    .boolean()
+    .optional()
+    .describe(
+      'Whether different nodes hold the addresses, so that the failure of one disconnects only its part of the clients. It needs two addresses of one family. The n-th IPv4 and the n-th IPv6 address stay together.',
+    ),
 };
 
 export interface GivenAddresses {
   readonly Address?: readonly string[] | undefined;
   readonly AddressCommand?: string | undefined;
+  readonly SpreadAddresses?: boolean | undefined;
+}
+
+export const spreadColumn: Column = {
+  name: 'SpreadAddresses',
+  type: 'boolean',
+  description: 'Whether different nodes are to hold its floating addresses.',
+};
+
+export function changesAddresses(given: GivenAddresses): boolean {
+  return (given.Address ?? given.AddressCommand ?? given.SpreadAddresses) !== undefined;
 }
 
 /** See address-owners.ts for `owner`. Problem('AddressTaken' | …), and the Problems of checkAddresses. */
 export async function changeMovingAddresses(
   context: AdminContext,
   owner: string,
-  { Address: given, AddressCommand: program }: GivenAddresses,
+  { Address: given, AddressCommand: program, SpreadAddresses: isSpread }: GivenAddresses,
 ): Promise<void> {
   const document = await context.register();
   const called = callOwner(owner);
@@ -45,10 +66,21 @@ export async function changeMovingAddresses(
   const addresses = isNone ? [] : (given ?? record.addresses ?? []);
   const command =
     program === undefined ? record.addressCommand : program.toLowerCase() === 'none' ? undefined : program;
+  if (isSpread === true) mustSpread(document, addresses, `Cannot spread the addresses of ${called}`);
   mustBeFree(document, owner, addresses);
   const own = addressesOfHosts(context);
   await checkAddresses(context, { server: { name: called, record }, addresses, command, own });
-  await context.changeRegister((current) => setAddresses(current, owner, { addresses, command }));
+  await context.changeRegister((current) => setAddresses(current, owner, { addresses, command, isSpread }));
+}
+
+/** Problem('FormatLevelTooLow' | 'TooFewAddresses') */
+function mustSpread(document: RegisterDocument, addresses: readonly string[], cannot: string): void {
+  mustWriteLevel(document, neededLevel.spreadAddresses, cannot);
+  if (canSpread(addresses)) return;
+  throw new Problem(
+    'TooFewAddresses',
+    `${cannot}: that needs two IPv4 or two IPv6 addresses. Give them with -Address, as in 192.0.2.20,192.0.2.21.`,
+  );
 }
 
 function mustBeFree(document: RegisterDocument, owner: string, addresses: readonly string[]): void {
@@ -66,6 +98,8 @@ function callOwner(owner: string): string {
 }
 
 /** `192.0.2.20 <mbx01-node1>` */
-export function shownAddresses({ addresses = [], addressHolder = 'nobody yet' }: FloatingAddresses): readonly string[] {
-  return addresses.map((address) => `${address} <${addressHolder}>`);
+export function shownAddresses(record: FloatingAddresses): readonly string[] {
+  const shares = sharesOf(record);
+  const holderOf = (address: string) => shares.find(({ addresses }) => addresses.includes(address))?.holder;
+  return (record.addresses ?? []).map((address) => `${address} <${holderOf(address) ?? 'nobody yet'}>`);
 }

@@ -6,7 +6,7 @@ import type { Column, Row } from '../command.ts';
 import { replicationNames } from '../network-facts.ts';
 import { type ClusteredMailboxServer, storageGroupsOf } from '../objects.ts';
 import { protectionOf } from '../protection/protection.ts';
-import { shownAddresses } from './floating-addresses.ts';
+import { shownAddresses, spreadColumn } from './floating-addresses.ts';
 import { type ServiceFacts, serverStatusOf } from './service-state.ts';
 
 const MOST_NAMED = 3;
@@ -29,6 +29,7 @@ export const serverColumns: readonly Column[] = [
     type: 'list',
     description: 'Its floating IP addresses, each with the machine that holds it; see Set-ClusteredMailboxServer.',
   },
+  spreadColumn,
   {
     name: 'FailedResources',
     type: 'list',
@@ -54,6 +55,7 @@ export function serverRow(facts: ServiceFacts, server: ClusteredMailboxServer): 
     State: status.state,
     OperationalMachines: status.operationalMachines,
     Addresses: shownAddresses(server.record),
+    SpreadAddresses: server.record.shares !== undefined,
     FailedResources: status.failedResources,
     Protection: protectionLines(facts, server),
     OperationalReplicationHostNames: names?.operational ?? operational,

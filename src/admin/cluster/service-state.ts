@@ -3,6 +3,7 @@
  * the storage group, and its active copy's disk has just synced. Any other state is pending for a limited time, while
  * it may recover automatically. After that it is failed, with the cause and the next step.
  */
+import { holdersOf } from '../../cluster/addresses/address-shares.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { mountObstacle } from '../../cluster/decisions/mount.ts';
@@ -84,19 +85,20 @@ function withoutFrontEnds({ hosts }: ClusterFacts): string | undefined {
   return `no host with a front end answers: start ${frontEnds.map(({ host }) => host).join(' or ')}`;
 }
 
-/** Clients connect to the host with the server's floating address or, without one, to any front end. */
+function addressHolders({ document }: ClusterFacts, { name }: StorageGroup): readonly string[] {
+  return holdersOf(serverOf(document, name)?.record ?? {});
+}
+
+/** Clients connect to every host with a floating address of the server or, without one, to any front end. */
 function frontEndFault(facts: ServiceFacts, group: StorageGroup): string | undefined {
   const { document, hosts } = facts;
-  const holder = serverOf(document, group.name)?.record.addressHolder;
-  if (holder !== undefined && !reachableHosts(facts).has(holder))
-    return `${holder} has the address of the server and does not answer: start it`;
+  const holders = addressHolders(facts, group);
+  const silent = holders.find((holder) => !reachableHosts(facts).has(holder));
+  if (silent !== undefined) return `${silent} has the address of the server and does not answer: start it`;
+  const faults = (holders.length === 0 ? [undefined] : holders).flatMap((holder) => readFaults(facts, group, holder));
   const frontEnds = hosts.filter(isFrontEnd).map(({ host }) => host);
   if (reachOf(document, viewOf(facts, group.name, group.record.active ?? ''), frontEnds) === 'closed')
-    return [
-      'it is active, but no front end that users reach can connect to it',
-      ...readFaults(facts, group, holder),
-    ].join('; ');
-  const faults = readFaults(facts, group, holder);
+    return ['it is active, but no front end that users reach can connect to it', ...faults].join('; ');
   return faults.length === 0 ? undefined : faults.join('; ');
 }
 
@@ -129,10 +131,15 @@ function frontEndProbes(
 function isOverdue(facts: ServiceFacts, group: StorageGroup): boolean {
   const graceMs = facts.document.takeoverMs ?? usualTimes.graceMs;
   const limitMs = Math.max(adminLimits.pendingMs, adminLimits.pendingGraces * graceMs);
-  const holder = serverOf(facts.document, group.name)?.record.addressHolder;
+  const holders = addressHolders(facts, group);
   const all = frontEndProbes(facts, group);
-  const used = all.some(({ host }) => host === holder) ? all.filter(({ host }) => host === holder) : all;
-  const byRole = Map.groupBy(used, ({ role }) => role).values();
+  const ofHolders = all.filter(({ host }) => holders.includes(host));
+  // Each holder has clients that can use no other front end.
+  const byRole = (
+    ofHolders.length > 0
+      ? Map.groupBy(ofHolders, ({ host, role }) => `${host} ${role}`)
+      : Map.groupBy(all, ({ role }) => role)
+  ).values();
   return (
     isWanted(facts.document, group.name) &&
     byRole.some((frontEnds) => frontEnds.every(({ unreadMs }) => unreadMs > limitMs))

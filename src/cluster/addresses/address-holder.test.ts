@@ -9,6 +9,7 @@ import { busiestHost, decideTaking, type HolderFacts } from './address-holder.ts
 import { judgeFrontEnd, SteadyFrontEnd } from './front-end-state.ts';
 
 const addresses = ['192.0.2.20/24'];
+const whole = { owner: 'mbx01', share: 0, reach: { isReached: true } };
 
 /** B looks at a server that A serves. */
 function reasonOf(
@@ -23,7 +24,7 @@ function reasonOf(
       : { ...document.nodes, A: { incarnation: 3, lease: 40, door: theirFrontEnd } };
   const own = {
     document: { ...document, nodes },
-    owner: 'mbx01',
+    ...whole,
     host: 'B',
     frontEnd: 'open',
     stoodStillMs: 0,
@@ -67,7 +68,7 @@ test('address: people do not reach its holder: a front end that is better takes 
 
 test('address: there is none, or this host is none of the machines: nothing to take', () => {
   const document = documentOf();
-  const own = { document, owner: 'mbx01', host: 'B', frontEnd: 'open', stoodStillMs: 60_000 } as const;
+  const own = { document, ...whole, host: 'B', frontEnd: 'open', stoodStillMs: 60_000 } as const;
   assert.equal(decideTaking(own, defaultTiming), undefined);
   assert.equal(reasonOf({}, { host: 'C', stoodStillMs: 60_000 }), undefined);
 });
@@ -123,7 +124,7 @@ test('address: the node that serves is in maintenance: it yields only to a node 
   const reason = (host: string, addressHolder: string, inSync: string[]) => {
     const serving = documentOf({ active: 'A', inSync }, { addresses, addressHolder });
     const document = markMaintenance(serving, 'A', { sinceMs: 0, comment: '', served: [] }) ?? assert.fail();
-    return decideTaking({ document, owner: 'mbx01', host, frontEnd: 'open', stoodStillMs: 0 }, defaultTiming)?.reason;
+    return decideTaking({ document, ...whole, host, frontEnd: 'open', stoodStillMs: 0 }, defaultTiming)?.reason;
   };
   assert.deepEqual([reason('B', 'A', ['A', 'B']), reason('A', 'B', ['A', 'B'])], ['A is in maintenance', undefined]);
   assert.deepEqual([reason('B', 'A', ['A']), reason('A', 'B', ['A'])], [undefined, 'the mail is served here']);

@@ -11,19 +11,26 @@ import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import { hostOf } from '../copy-name.ts';
 import { isSameMark, LeaseWatcher } from '../lease.ts';
 import type { FrontEndState } from '../register/document-records.ts';
 import { compose } from '../register/failover/changes.ts';
 import type { ChangeOutcome } from '../register/register.ts';
-import { member, type RegisterDocument } from '../register/register-document.ts';
+import { isWanted, member, type RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 import { giveAddressesBack, setFrontEnd, takeAddresses } from './address-changes.ts';
-import { addressMarkOf, decideTaking, type HolderFacts } from './address-holder.ts';
-import { addressesHeldBy, addressOwners, CLUSTER, type FloatingAddress } from './address-owners.ts';
+import { addressMarkOf, busiestHost, decideTaking } from './address-holder.ts';
+import { addressesHeldBy, addressOwner, addressOwners, CLUSTER, type FloatingAddress } from './address-owners.ts';
+import { sharesOf } from './address-shares.ts';
+import type { MailReach, Taking } from './spread-holder.ts';
 
 export interface AddressPort {
   /** The state of the host's front ends. Undefined if it has none, or they are still starting. */
   frontEnd(): FrontEndState | undefined;
+  /** Whether the host's front ends currently reach the storage group's active copy. */
+  reaches(storageGroup: string): boolean;
+  /** The hosts whose front ends are connected to a copy on this host. */
+  frontEndsAt(storageGroup: string, copy: string): readonly string[];
   /** Sets all the addresses that the host holds from now on. It is called repeatedly. */
   hold(addresses: readonly FloatingAddress[]): void;
 }
@@ -47,16 +54,28 @@ const HANDOVER_LIMIT_MS = 1_000;
  */
 const LEASE_OVERRUN_MS = 2_000;
 
-interface Watched {
+interface ShareName {
+  readonly owner: string;
+  /** Its index in `sharesOf`. */
+  readonly share: number;
+}
+
+export interface AwaitedShare extends ShareName {
+  /** Negative if the move is overdue. */
+  readonly dueInMs: number;
+}
+
+interface Watched extends ShareName {
   readonly lease: LeaseWatcher;
-  /** Why this host should take the addresses, and since when. */
-  reason: string | undefined;
+  /** Why this host should take the share, and since when. */
+  taking: Taking | undefined;
   sinceMs: number;
 }
 
 export class AddressManager {
   readonly #options: AddressManagerOptions;
-  readonly #watched = new Map<string, Watched>();
+  #watched = new Map<string, Watched>();
+  #lastPeek: { readonly frontEnd: FrontEndState | undefined; readonly atMs: number } | undefined;
   #held: readonly FloatingAddress[] = [];
   #heldUntilMs = Number.NEGATIVE_INFINITY;
   #isBusy = false;
@@ -92,67 +111,108 @@ export class AddressManager {
     port.hold(isHeld ? this.#held : []);
   }
 
+  /** The addresses that this host is going to take, once it has been healthy for long enough. */
+  get awaited(): readonly AwaitedShare[] {
+    const nowMs = this.#options.clock.monotonicMs();
+    return [...this.#watched.values()].flatMap(({ owner, share, taking, sinceMs }) =>
+      taking === undefined ? [] : { owner, share, dueInMs: Math.round(sinceMs + taking.delayMs - nowMs) },
+    );
+  }
+
   /** A failover brings the addresses along, so while `isTakingOver` a separate change would only delay it. */
   onPeek(document: RegisterDocument, nowMs: number, isTakingOver = false): void {
-    const owners = addressOwners(document);
-    if (owners.every(([, { addresses, addressHolder }]) => addresses === undefined || addressHolder !== undefined))
-      this.#onTaken?.();
-    if (this.#isBusy || this.#isStopped || this.#onTaken !== undefined) return;
+    const shares = allShares(document);
+    if (shares.every(({ holder }) => holder !== undefined)) this.#onTaken?.();
     const frontEnd = this.#options.port.frontEnd();
-    if (frontEnd === undefined) return;
+    this.#noteInterruption(frontEnd, nowMs);
+    if (this.#isBusy || this.#isStopped || this.#onTaken !== undefined || frontEnd === undefined) return;
     const { host } = this.#options;
     if ((member(document.nodes, host)?.door ?? 'open') !== frontEnd) {
       this.#inBackground(() => this.#options.session.change((current) => setFrontEnd(current, host, frontEnd)));
       return;
     }
     if (isTakingOver) return;
-    for (const [owner] of owners) {
-      const facts = { document, owner, host, frontEnd };
-      if (this.#shouldTake(facts, nowMs)) return this.#inBackground(() => this.#take(facts));
-    }
+    const watched = shares.map((place) => this.#observe(document, place, nowMs));
+    this.#watched = new Map(watched.map((each) => [keyOf(each), each]));
+    const due = watched.find(({ taking, sinceMs }) => taking !== undefined && nowMs - sinceMs >= taking.delayMs);
+    if (due !== undefined) this.#inBackground(() => this.#take(due));
   }
 
-  #shouldTake(facts: Omit<HolderFacts, 'stoodStillMs'>, nowMs: number): boolean {
-    const { document, owner } = facts;
-    const watched = this.#watched.get(owner) ?? { lease: new LeaseWatcher(), reason: undefined, sinceMs: nowMs };
-    this.#watched.set(owner, watched);
-    watched.lease.observe(addressMarkOf(document, owner), nowMs);
-    const stoodStillMs = watched.lease.stoodStillForMs(nowMs);
-    const taking = decideTaking({ ...facts, stoodStillMs }, this.#options.timing);
-    if (taking?.reason !== watched.reason) {
-      watched.reason = taking?.reason;
-      watched.sinceMs = nowMs;
-    }
-    return taking !== undefined && nowMs - watched.sinceMs >= taking.delayMs;
+  /** A reason counts only for as long as this host has seen the register without a break, and its front ends steady. */
+  #noteInterruption(frontEnd: FrontEndState | undefined, nowMs: number): void {
+    const last = this.#lastPeek;
+    this.#lastPeek = { frontEnd, atMs: nowMs };
+    if (last !== undefined && last.frontEnd === frontEnd && nowMs - last.atMs < this.#options.timing.graceMs) return;
+    for (const watched of this.#watched.values()) watched.taking = undefined;
+  }
+
+  #observe(document: RegisterDocument, { owner, share }: ShareName, nowMs: number): Watched {
+    const known = this.#watched.get(keyOf({ owner, share }));
+    const watched = known ?? { owner, share, lease: new LeaseWatcher(), taking: undefined, sinceMs: nowMs };
+    watched.lease.observe(addressMarkOf(document, owner, share), nowMs);
+    const taking = this.#decide(document, watched, watched.lease.stoodStillForMs(nowMs));
+    if (taking?.reason !== watched.taking?.reason) watched.sinceMs = nowMs;
+    watched.taking = taking;
+    return watched;
+  }
+
+  #decide(document: RegisterDocument, { owner, share }: ShareName, stoodStillMs: number): Taking | undefined {
+    const { port, host, timing } = this.#options;
+    const facts = { document, owner, share, host, frontEnd: port.frontEnd(), stoodStillMs };
+    return decideTaking({ ...facts, reach: this.#reachOf(document, owner) }, timing);
+  }
+
+  #reachOf(document: RegisterDocument, owner: string): MailReach {
+    const { port, host } = this.#options;
+    const record = addressOwner(document, owner);
+    if (record?.shares === undefined) return { isReached: true };
+    const leading = busiestHost(document, record);
+    const served = record.storageGroups.flatMap((storageGroup) => {
+      const copy = member(document.storageGroups, storageGroup)?.active ?? undefined;
+      const isThere = copy !== undefined && hostOf(copy) === leading && isWanted(document, storageGroup);
+      return isThere ? { storageGroup, copy } : [];
+    });
+    const isReached = served.length === 0 || served.some(({ storageGroup }) => port.reaches(storageGroup));
+    if (leading !== host) return { isReached };
+    return { isReached, connected: served.flatMap(({ storageGroup, copy }) => port.frontEndsAt(storageGroup, copy)) };
+  }
+
+  /** How long the holder's lease has been seen as it is in `document`. */
+  #stoodStillMs(document: RegisterDocument, name: ShareName): number {
+    const lease = this.#watched.get(keyOf(name))?.lease;
+    if (lease === undefined || !isSameMark(addressMarkOf(document, name.owner, name.share), lease.mark)) return 0;
+    return lease.stoodStillForMs(this.#options.clock.monotonicMs());
   }
 
   /** Adds the addresses that should follow a failover to its change, so that clients wait for one change only. */
   withAddressesTaken(document: RegisterDocument): RegisterDocument {
-    const { port, host, timing } = this.#options;
-    const frontEnd = port.frontEnd();
     if (this.#isStopped) return document;
-    const changes = addressOwners(document).map(([owner]) => (current: RegisterDocument) => {
-      const taking = decideTaking({ document: current, owner, host, frontEnd, stoodStillMs: 0 }, timing);
-      return taking?.delayMs === 0 ? takeAddresses(current, owner, host) : undefined;
+    const changes = allShares(document).map((name) => (current: RegisterDocument) => {
+      // Addresses that are together follow the mail. A spread one comes along only if its holder has failed.
+      const taking = this.#decide(current, name, name.isSpread ? this.#stoodStillMs(current, name) : 0);
+      return taking?.delayMs === 0 ? this.#taken(current, name, taking) : undefined;
     });
     return compose(document, changes) ?? document;
   }
 
-  /** Decides again on the register's real content. */
-  async #take(facts: Omit<HolderFacts, 'stoodStillMs'>): Promise<void> {
-    const { session, clock, logger, timing, host } = this.#options;
-    const { owner } = facts;
-    const watched = this.#watched.get(owner);
+  #taken(document: RegisterDocument, { owner, share }: ShareName, { isPlanned }: Taking): RegisterDocument | undefined {
+    const { host, clock } = this.#options;
+    return takeAddresses(document, { owner, share, host, faultMs: isPlanned ? undefined : clock.wallMs() });
+  }
+
+  /** Decides again on the register's real content. A reason that needs a longer delay has not waited for it. */
+  async #take({ owner, share, taking: seen }: Watched): Promise<void> {
+    const { session, clock, logger, timing } = this.#options;
+    const name = { owner, share };
     const sentMs = clock.monotonicMs();
     const outcome = await session.change((document) => {
-      const isSame = isSameMark(addressMarkOf(document, owner), watched?.lease.mark);
-      const stoodStillMs = isSame ? (watched?.lease.stoodStillForMs(clock.monotonicMs()) ?? 0) : 0;
-      const taking = decideTaking({ ...facts, document, stoodStillMs }, timing);
-      return taking && takeAddresses(document, owner, host);
+      const taking = this.#decide(document, name, this.#stoodStillMs(document, name));
+      const hasWaited = taking !== undefined && taking.delayMs <= (seen?.delayMs ?? 0);
+      return hasWaited ? this.#taken(document, name, taking) : undefined;
     });
     if (outcome.kind !== 'changed') return;
     logger.info(
-      { of: owner === CLUSTER ? 'the cluster' : owner, reason: watched?.reason },
+      { of: owner === CLUSTER ? 'the cluster' : owner, reason: seen?.reason },
       'this host takes over floating addresses',
     );
     // Watchers start to count when they see the change, which is later than this.
@@ -192,4 +252,14 @@ export class AddressManager {
     }
     this.end();
   }
+}
+
+function allShares(document: RegisterDocument) {
+  return addressOwners(document).flatMap(([owner, record]) =>
+    sharesOf(record).map(({ holder }, share) => ({ owner, share, holder, isSpread: record.shares !== undefined })),
+  );
+}
+
+function keyOf({ owner, share }: ShareName): string {
+  return `${share} ${owner}`;
 }

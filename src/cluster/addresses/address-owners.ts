@@ -7,6 +7,7 @@ import { changeServer } from '../register/configuration/configuration-changes.ts
 import { next } from '../register/failover/changes.ts';
 import { membersOf } from '../register/format-level.ts';
 import { type FloatingAddresses, member, type RegisterDocument } from '../register/register-document.ts';
+import { sharesOf } from './address-shares.ts';
 
 /** No server has this name. */
 export const CLUSTER = '';
@@ -39,11 +40,11 @@ export function addressOwners(document: RegisterDocument): readonly (readonly [s
 }
 
 export function addressesHeldBy(document: RegisterDocument, host: string): readonly FloatingAddress[] {
-  return addressOwners(document)
-    .filter(([, { addressHolder }]) => addressHolder === host)
-    .flatMap(([, { addresses = [], addressCommand: command }]) =>
-      addresses.map((address) => (command === undefined ? { address } : { address, command })),
-    );
+  return addressOwners(document).flatMap(([, owner]) => {
+    const { addressCommand: command } = owner;
+    const held = sharesOf(owner).flatMap(({ holder, addresses }) => (holder === host ? addresses : []));
+    return held.map((address) => (command === undefined ? { address } : { address, command }));
+  });
 }
 
 /** Returns undefined if there is no such server, or nothing changes. */
@@ -58,7 +59,7 @@ export function changeAddresses(
   }
   return changeServer(document, name, (record) => {
     const after = change(record);
-    const { addresses: _list, addressCommand: _command, addressHolder: _holder, ...others } = record;
+    const { addresses: _list, addressCommand: _command, addressHolder: _holder, shares: _shares, ...others } = record;
     return after && { ...others, ...after };
   });
 }

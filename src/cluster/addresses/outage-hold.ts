@@ -11,6 +11,7 @@ import { isProblem } from '../../base/problem.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import type { ServiceStatus } from '../service-options.ts';
 import { addressesHeldBy, addressOwners, type FloatingAddress } from './address-owners.ts';
+import { holdersOf } from './address-shares.ts';
 
 /** Longer than the pause between two checks and a request's timeout. It also bridges the first renewal afterwards. */
 const CONFIRMATION_MS = 2_000;
@@ -75,6 +76,6 @@ export class OutageHold {
 
 /** The nodes that could take an address from `holder`. */
 function candidatesBeside(document: RegisterDocument, holder: string): readonly string[] {
-  const held = addressOwners(document).filter(([, { addressHolder }]) => addressHolder === holder);
+  const held = addressOwners(document).filter(([, owner]) => holdersOf(owner).includes(holder));
   return [...new Set(held.flatMap(([, { redundantMachines }]) => redundantMachines))].filter((node) => node !== holder);
 }

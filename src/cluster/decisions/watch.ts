@@ -4,6 +4,7 @@
  */
 
 import { addressOwners } from '../addresses/address-owners.ts';
+import { holdersOf } from '../addresses/address-shares.ts';
 import { hostOf } from '../copy-name.ts';
 import type { Announced } from '../heartbeat/announcements.ts';
 import { MAX_UNOBSERVED_VOTE_MS } from '../limits.ts';
@@ -50,7 +51,7 @@ function leaseHolders(document: RegisterDocument): readonly string[] {
   const owners = Object.values(document.storageGroups).flatMap(({ active, mounted }) =>
     active !== null && mounted ? hostOf(active) : [],
   );
-  return [...owners, ...addressOwners(document).flatMap(([, { addressHolder }]) => addressHolder ?? [])];
+  return [...owners, ...addressOwners(document).flatMap(([, owner]) => holdersOf(owner))];
 }
 
 /**

@@ -6,6 +6,7 @@
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import { addressOwners } from '../addresses/address-owners.ts';
+import { holdersOf } from '../addresses/address-shares.ts';
 import { hostOf, isOn } from '../copy-name.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import type { Etcd } from './etcd.ts';
@@ -17,8 +18,8 @@ import { HEAD, LEASES } from './register-keys.ts';
 export function neighboursOf(document: RegisterDocument, host: string): readonly string[] {
   const groups = Object.values(document.storageGroups).filter(({ copies }) => copies.some((copy) => isOn(copy, host)));
   const owners = groups.flatMap(({ active }) => active ?? []).map(hostOf);
-  const holders = addressOwners(document).flatMap(([, { addressHolder, redundantMachines }]) =>
-    redundantMachines.includes(host) ? (addressHolder ?? []) : [],
+  const holders = addressOwners(document).flatMap(([, owner]) =>
+    owner.redundantMachines.includes(host) ? holdersOf(owner) : [],
   );
   return [...new Set([...owners, ...holders])].filter((other) => other !== host);
 }

@@ -171,10 +171,16 @@ const storageGroup = v.pipe(
   ),
 );
 
+const sharePlace = fields({
+  ...each(['holder', 'home'], optional(name)),
+  faults: optional(fields({ count, lastMs: count })),
+});
+
 const movingAddresses = {
   addresses: optional(names),
   addressCommand: optional(comment),
   addressHolder: optional(name),
+  shares: optional(shortList(sharePlace, MAX_NODES)),
 };
 
 const clusteredMailboxServer = fields({

@@ -206,7 +206,19 @@ export interface FloatingAddresses {
   readonly addresses?: readonly string[];
   /** The program that moves them, if the hosts should not do that themselves. */
   readonly addressCommand?: string;
+  /** Absent while they are spread. */
   readonly addressHolder?: string;
+  /** Present while they are spread over the nodes (addresses/address-shares.ts), from `neededLevel.spreadAddresses`. */
+  readonly shares?: readonly SharePlace[];
+}
+
+/** Where one share of spread addresses is. */
+export interface SharePlace {
+  readonly holder?: string;
+  /** The node to which it returns. */
+  readonly home?: string;
+  /** How often a fault has moved it recently, and when last, by the wall clock of the host that took it. */
+  readonly faults?: { readonly count: number; readonly lastMs: number };
 }
 
 export interface ClusteredMailboxServerRecord extends FloatingAddresses {

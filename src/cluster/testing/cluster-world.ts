@@ -37,6 +37,8 @@ interface Host {
   evictions: number;
   /** The state of the host's front ends. */
   frontEnd: FrontEndState | undefined;
+  /** Its front ends reach no copy. */
+  isCutOff?: boolean;
   /** The floating addresses that the host holds now. */
   held: readonly FloatingAddress[];
 }
@@ -145,6 +147,8 @@ export class ClusterWorld {
       },
       addresses: {
         frontEnd: () => host.frontEnd,
+        reaches: () => !host.isCutOff,
+        frontEndsAt: () => Object.entries(this.hosts).flatMap(([each, { isCutOff }]) => (isCutOff ? [] : each)),
         hold: (addresses) => {
           host.held = addresses;
         },

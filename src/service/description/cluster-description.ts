@@ -8,7 +8,11 @@ import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { parseRegisterDocument } from '../../cluster/register/document-schema.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
-import type { RegisterDocument, StorageGroupRecord } from '../../cluster/register/register-document.ts';
+import type {
+  FloatingAddresses,
+  RegisterDocument,
+  StorageGroupRecord,
+} from '../../cluster/register/register-document.ts';
 import type { HostDescription } from './host-descriptions.ts';
 
 export interface ClusterDescription {
@@ -50,11 +54,8 @@ function lastingGroup(group: StorageGroupRecord): StorageGroupRecord {
   return { ...lasting, active: null, inSync: group.copies.slice(0, 1), hint: { lsn: 0, generation: 0 }, suspended: {} };
 }
 
-function withoutHolder<T extends { readonly addressHolder?: string }>({
-  addressHolder: _holder,
-  ...rest
-}: T): Omit<T, 'addressHolder'> {
-  return rest;
+function withoutHolder<T extends FloatingAddresses>({ addressHolder: _holder, ...rest }: T): Omit<T, 'addressHolder'> {
+  return { ...rest, ...(rest.shares && { shares: rest.shares.map(() => ({})) }) };
 }
 
 /** Every key that may have sealed a secret of the described register, in hex. */

@@ -54,6 +54,8 @@ export interface ClusterSpecification {
   /** Floating addresses, which move to the node at which clients reach their mail (Set-ClusteredMailboxServer). */
   readonly addresses?: readonly string[];
   readonly addressCommand?: string;
+  /** Whether different nodes hold them, if there are two of one family. Absent: yes. */
+  readonly spreadAddresses?: boolean;
   /** The recipient of mail for postmaster. The mailbox may be created later. */
   readonly postmaster?: string;
   /** As in Set-Cluster -TakeoverTime. If absent, the default applies. */

@@ -323,7 +323,7 @@ function keyIn(dataFolder: string): string {
 function firstDocument(specification: ClusterSpecification, clusterId: string): RegisterDocument {
   const formed = present(formCluster(clusterId)(undefined), 'There is no document yet');
   const { hosts, server, mode, storageGroups, postmaster, sharedStorage } = specification;
-  const { addresses = [], addressCommand: command, takeoverMs } = specification;
+  const { addresses = [], addressCommand: command, spreadAddresses: isSpread = true, takeoverMs } = specification;
   const copies = firstCopies(specification);
   const machines = hosts.filter((host) => host.roles.includes('mailbox') && host.standby === undefined);
   const redundantMachines = machines.map((host) => host.name);
@@ -343,7 +343,7 @@ function firstDocument(specification: ClusterSpecification, clusterId: string): 
     (current) => addServer(current, { name: server, storageGroups, redundantMachines }),
     (current) => (takeoverMs === undefined ? undefined : setTakeoverTime(current, takeoverMs)),
     (current) => (postmaster === undefined ? undefined : setPostmaster(current, server, postmaster)),
-    (current) => (addresses.length === 0 ? undefined : setAddresses(current, server, { addresses, command })),
+    (current) => (addresses.length === 0 ? undefined : setAddresses(current, server, { addresses, command, isSpread })),
   ]);
   const settings = {
     accountPolicy: { allowsPublishing: true },

@@ -11,6 +11,7 @@ import { lagOf, lagText } from '../../admin/storage/standby-lag.ts';
 import { present } from '../../base/assert.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { textOf } from '../../base/text/file-text.ts';
+import { canSpread } from '../../cluster/addresses/address-shares.ts';
 import { parseFloatingAddress } from '../../cluster/addresses/floating-address.ts';
 import { MAX_NODES, MAX_STORAGE_GROUPS } from '../../cluster/limits.ts';
 import { settingsError } from '../../cluster/register/etcd-settings.ts';
@@ -87,6 +88,7 @@ const planSchema = fields({
   addressCommand: v.exactOptional(
     v.pipe(v.string(), v.startsWith('/', 'the absolute path of a program, such as /usr/local/bin/move-address')),
   ),
+  spreadAddresses: v.exactOptional(writtenBoolean),
   /** The recipient of mail for postmaster. The mailbox may be created later. */
   postmaster: v.exactOptional(asParameter(mailAddress)),
   hosts: v.pipe(
@@ -165,6 +167,8 @@ export function readPlan(path: string): ClusterSpecification {
   const fault =
     copiesFault({ ...plan, hosts }) ?? plannedFault({ hosts, networks: networks ?? [], moving: addresses ?? [] });
   if (fault !== undefined) throw invalid(path, fault);
+  if (plan.spreadAddresses === true && !canSpread(addresses ?? []))
+    throw invalid(path, 'spreadAddresses: that needs two IPv4 or two IPv6 addresses. List them under address');
   const specification = {
     ...same,
     hosts,

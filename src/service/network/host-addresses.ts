@@ -6,15 +6,18 @@
 import { hostMethods } from '../../admin/host-methods.ts';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import { lastTickMs } from '../../base/async/ticks.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { handler, type MethodHandler } from '../../base/wire/method.ts';
 import type { AddressPort } from '../../cluster/addresses/address-manager.ts';
-import type { FloatingAddress } from '../../cluster/addresses/address-owners.ts';
+import { addressOwners, type FloatingAddress } from '../../cluster/addresses/address-owners.ts';
+import { bareAddress } from '../../cluster/addresses/floating-address.ts';
 import { isFrontEnd, SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { OutageHold } from '../../cluster/addresses/outage-hold.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { FrontEndState } from '../../cluster/register/document-records.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { networksOf } from '../../platform/config/config-lookups.ts';
 import { addressError } from '../../platform/network/floating-addresses/address-checks.ts';
@@ -22,16 +25,20 @@ import { runAddressCommand } from '../../platform/network/floating-addresses/add
 import { HeldAddresses } from '../../platform/network/floating-addresses/held-addresses.ts';
 import { isConnected } from '../../platform/network/network-cards.ts';
 import type { HostLinks } from '../../processes/common/host-links.ts';
+import type { HostCopies } from '../supervision/host-copies.ts';
 import type { HostFrontEnds } from '../supervision/host-front-ends.ts';
 import type { HostNetworks } from './host-networks.ts';
 
 const POLL_INTERVAL_MS = 250;
 /** A busy process may be silent for a while although it is alive. */
 const REPORT_LIMIT_MS = 3_000;
+/** Front ends read from every storage group every two seconds. One read may fail. */
+const UNREAD_LIMIT_MS = 5_000;
 
 export interface HostAddressesOptions {
   readonly config: HostConfig;
   readonly frontEnds: HostFrontEnds;
+  readonly copies: Pick<HostCopies, 'view'>;
   readonly networks: Pick<HostNetworks, 'status'>;
   readonly cluster: Pick<ClusterService, 'status'>;
   readonly links: Pick<HostLinks, 'ask'>;
@@ -58,7 +65,7 @@ export class HostAddresses implements AddressPort {
       clock,
     });
     this.#held = new HeldAddresses({
-      neighbours: () => neighboursOf(config),
+      neighbours: () => [...neighboursOf(config), ...floatingAddressesIn(cluster.status().document)],
       listenAt: (addresses) => frontEnds.listenAt(addresses),
       runCommand: runAddressCommand,
       notifyNodes: (address) => this.#notifyNodes(address),
@@ -86,6 +93,15 @@ export class HostAddresses implements AddressPort {
     const { state } = this.#steady;
     const isImpaired = this.#held.fault !== undefined || this.#options.frontEnds.hasHungDisk;
     return state === 'open' && isImpaired ? 'doubtful' : state;
+  }
+
+  reaches(storageGroup: string): boolean {
+    const { frontEnds, clock } = this.#options;
+    return frontEnds.processes.every((each) => each.lastRead(storageGroup).unreadMs < scaledMs(clock, UNREAD_LIMIT_MS));
+  }
+
+  frontEndsAt(storageGroup: string, copy: string): readonly string[] {
+    return this.#options.copies.view(storageGroup, copy)?.doors ?? [];
   }
 
   hold(addresses: readonly FloatingAddress[]): void {
@@ -168,6 +184,11 @@ export class HostAddresses implements AddressPort {
 function otherCandidates({ host, hosts }: HostConfig): readonly string[] {
   const candidates = hosts.filter((each) => each.name !== host && each.roles.includes('mailbox') && isFrontEnd(each));
   return candidates.map(({ name }) => name);
+}
+
+/** They are often adjacent. A request for one that this host holds would never leave it, and so announce nothing. */
+function floatingAddressesIn(document: RegisterDocument | undefined): readonly string[] {
+  return (document ? addressOwners(document) : []).flatMap(([, { addresses = [] }]) => addresses.map(bareAddress));
 }
 
 function neighboursOf(config: HostConfig): readonly string[] {

@@ -3,8 +3,10 @@
  * accepted. Each storage group starts as after a lossy failover to the one copy that has the files.
  */
 import { present } from '../../base/assert.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import { familyOf } from '../../cluster/register/configuration/restored-record.ts';
+import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import {
   activatesItself,
   member,
@@ -84,9 +86,23 @@ export function forDrill({ internet, transport, alerts: _alerts, ...document }: 
 export function withoutFloatingAddresses({ clusterAddresses: _own, ...document }: RegisterDocument): RegisterDocument {
   const clusteredMailboxServers = mapValues(
     document.clusteredMailboxServers,
-    ({ addresses: _addresses, addressCommand: _command, ...server }) => server,
+    ({ addresses: _addresses, addressCommand: _command, shares: _shares, ...server }) => server,
   );
   return { ...document, clusteredMailboxServers };
+}
+
+/**
+ * Whether a plan's addresses are spread. If the plan does not say, the server continues as it was.
+ * Problem('FormatLevelTooLow')
+ */
+export function spreadsAfterRestore(
+  described: RegisterDocument,
+  server: string,
+  planned: boolean | undefined,
+): boolean {
+  const instead = 'Leave spreadAddresses out of the plan, and spread them afterwards.';
+  if (planned === true) mustWriteLevel(described, neededLevel.spreadAddresses, 'Cannot spread the addresses', instead);
+  return planned ?? member(described.clusteredMailboxServers, server)?.shares !== undefined;
 }
 
 /**
@@ -96,8 +112,12 @@ export function withoutFloatingAddresses({ clusterAddresses: _own, ...document }
 export function asPlanned(described: RegisterDocument, planned: RegisterDocument): RegisterDocument {
   const { networks: _settings, locations: _locations, ...document } = withoutFloatingAddresses(described);
   const [main, plannedServer] = present(Object.entries(planned.clusteredMailboxServers)[0], 'A plan has a server');
-  const { redundantMachines, addresses, addressCommand } = plannedServer;
-  const floating = { ...(addresses && { addresses }), ...(addressCommand && { addressCommand }) };
+  const { redundantMachines, addresses, addressCommand, shares } = plannedServer;
+  const floating = {
+    ...(addresses && { addresses }),
+    ...(addressCommand && { addressCommand }),
+    ...(shares && { shares }),
+  };
   return {
     ...document,
     ...(planned.locations && { locations: planned.locations }),

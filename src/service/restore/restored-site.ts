@@ -15,7 +15,13 @@ import { type Founding, foundingOf, newClusterId } from '../formation/form-clust
 import { nodeConfiguration } from '../formation/make-node.ts';
 import { etcdIn } from '../formation/reach-etcd.ts';
 import { updatesOf } from '../host-config/config-updates.ts';
-import { asPlanned, forDrill, forNewMachines, withoutFloatingAddresses } from './restored-register.ts';
+import {
+  asPlanned,
+  forDrill,
+  forNewMachines,
+  spreadsAfterRestore,
+  withoutFloatingAddresses,
+} from './restored-register.ts';
 
 export interface SiteRequest {
   /** An absolute path. */
@@ -71,7 +77,9 @@ function plannedSite(description: ClusterDescription, known: HostConfig, { folde
   const { cluster, clusteredMailboxServer, acceptedDomains } = known;
   const storageGroups = Object.keys(description.register.storageGroups);
   const own = { clusterName: cluster.name, server: clusteredMailboxServer.name, acceptedDomains, storageGroups };
-  const planned = foundingOf(folder, { ...present(plan, 'There is a plan'), ...own });
+  const given = present(plan, 'There is a plan');
+  const spreadAddresses = spreadsAfterRestore(description.register, own.server, given.spreadAddresses);
+  const planned = foundingOf(folder, { ...given, ...own, spreadAddresses });
   const described = Object.values(description.hosts).map(({ config }) => config);
   const configurations = planned.configurations.map((config) => {
     const like = [...described.filter(({ host }) => host === config.host), ...described];

@@ -41,6 +41,7 @@ export interface HostConditionsOptions {
   readonly etcdSpace: () => HostCondition['etcdSpace'];
   readonly internet: () => InternetReport;
   readonly description: () => HostCondition['description'];
+  readonly awaitedShares: () => HostCondition['awaitedShares'];
   readonly overload: () => HostCondition['overload'];
   readonly alarm: { report(): HostCondition['alarm'] };
   readonly keeper: { condition(freeBytes: number | null): HostCondition['keeper'] };
@@ -106,6 +107,7 @@ export class HostConditions {
       internet: this.#options.internet(),
       description: this.#options.description(),
       ...this.#options.balancing(),
+      awaitedShares: this.#options.awaitedShares(),
       overload: this.#options.overload(),
       turns: this.#turns.report(),
       ...(jobTurns !== undefined && { jobTurns }),

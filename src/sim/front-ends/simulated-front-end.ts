@@ -87,6 +87,8 @@ export class SimulatedFrontEnd {
     });
     const port: AddressPort = {
       frontEnd: () => steady.state,
+      reaches: () => this.hub.activeEpoch !== undefined,
+      frontEndsAt: () => this.#viewOf(this.#options.machine)?.doors ?? [],
       hold: (addresses) => address.hold(this.host, addresses.length > 0),
     };
     return ports.wrapAddresses?.(port) ?? port;

@@ -4,11 +4,13 @@ import { hostname } from 'node:os';
 import * as v from 'valibot';
 import { z } from 'zod';
 import { parseTakeoverTime, TAKEOVER_RANGE } from '../../admin/cluster/takeover-time.ts';
+import { adminLimits } from '../../admin/limits.ts';
 import { mailAddress } from '../../admin/parameters/schemas.ts';
 import { hostNameOf } from '../../admin/parameters/text-forms.ts';
 import { administratorIdentity } from '../../admin/security/administrator-parameters.ts';
 import { Problem } from '../../base/problem.ts';
 import { isLinkLocal, isLoopback, parseIpAddress } from '../../base/wire/ip-address.ts';
+import { findRepeated } from '../../cluster/addresses/floating-address.ts';
 import { DISK_NAME, SHARE_NAME } from '../../cluster/votes/acceptor-places.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { hostNameSchema } from '../../platform/config/config.ts';
@@ -18,7 +20,7 @@ import { HIGHEST_PORT_OFFSET } from '../../service/formation/cluster-specificati
 import { usageError, type Values } from './arguments.ts';
 
 export const setupUsage =
-  'holdfast setup [--domain DOMAIN] [--name NAME] [--admin USER] [--floating-address ADDRESS] [--private-address ADDRESS] [--address ADDRESS] [--host HOST] [--data DIR] [--port BASE] [--takeover-time TIME]';
+  'holdfast setup [--domain DOMAIN] [--name NAME] [--admin USER] [--floating-address ADDRESS,...] [--private-address ADDRESS] [--address ADDRESS] [--host HOST] [--data DIR] [--port BASE] [--takeover-time TIME]';
 
 export const answersSchema = z.strictObject({
   domain: z.string(),
@@ -27,7 +29,7 @@ export const answersSchema = z.strictObject({
   admin: z.string(),
   host: z.string(),
   address: z.string(),
-  /** '' if there is none. */
+  /** Separated by commas; '' if there is none. */
   floatingAddress: z.string(),
   privateAddress: z.string(),
   basePort: z.number(),
@@ -97,9 +99,11 @@ async function gatherAddresses(answer: (question: Question) => Promise<string>) 
   const text = found === undefined ? `Address of this machine (it has ${cards.join(', ') || NONE})` : undefined;
   const address = await answer({ ...ip, flag: 'address', text, byDefault: found });
   const floatingAddress = await answer({
-    ...optional,
     flag: 'floating-address',
-    text: `Floating address: a free one in the subnet of ${address}, which moves to the active node`,
+    text: `Floating addresses: free ones in the subnet of ${address}. With two, each node holds one`,
+    byDefault: NONE,
+    read: (text) => (text === NONE ? '' : addressListIn(text)),
+    wanted: `an IP address, or up to ${adminLimits.movingAddresses} different ones separated by commas`,
   });
   const others = v4.filter((each) => each !== address).join(', ');
   const privateAddress = await answer({
@@ -108,6 +112,16 @@ async function gatherAddresses(answer: (question: Question) => Promise<string>) 
     text: others === '' ? undefined : `Address on a second network between the nodes (this machine has ${others})`,
   });
   return { address, floatingAddress, privateAddress };
+}
+
+function addressListIn(text: string): string | undefined {
+  const list = text.split(/[\s,]+/);
+  const isValid = list.length <= adminLimits.movingAddresses && list.every((each) => parseIpAddress(each));
+  return isValid && findRepeated(list) === undefined ? list.join(',') : undefined;
+}
+
+export function floatingAddressesOf({ floatingAddress }: SetupAnswers): readonly string[] {
+  return floatingAddress === '' ? [] : floatingAddress.split(',');
 }
 
 /** Whether other machines cannot reach the address, or it is likely to change. */

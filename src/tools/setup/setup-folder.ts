@@ -14,7 +14,7 @@ import { replaceFile, syncPath } from '../../platform/disk/synced-files.ts';
 import { cardAddresses } from '../../platform/network/network-cards.ts';
 import type { ClusterSpecification } from '../../service/formation/cluster-specification.ts';
 import { formClusterIn } from '../../service/formation/form-cluster.ts';
-import { answersSchema, type SetupAnswers } from './setup-answers.ts';
+import { answersSchema, floatingAddressesOf, type SetupAnswers } from './setup-answers.ts';
 
 const STAGING = 'forming';
 
@@ -58,7 +58,7 @@ export function specificationOf(answers: SetupAnswers): ClusterSpecification {
     witness: 'none',
     hosts: [{ name: host, roles: ['mailbox', 'hub', 'access'], address }],
     ...(answers.takeoverMs !== undefined && { takeoverMs: answers.takeoverMs }),
-    ...(floatingAddress !== '' && { addresses: [floatingAddress] }),
+    ...(floatingAddress !== '' && { addresses: floatingAddressesOf(answers) }),
     ...(privateAddress !== '' && {
       networks: [network('Private', 'private', 1, privateAddress), network('Public', 'mixed', 2, address)],
     }),

@@ -24,7 +24,14 @@ import { parseArguments, usageError, type Values } from './arguments.ts';
 import { warnIfSlow } from './machine-speed.ts';
 import { OwnCluster, type Print } from './own-cluster.ts';
 import { isClockUnsynchronised, obstaclesTo, refuseObstacles } from './preflight-checks.ts';
-import { type Ask, gatherAnswers, type SetupAnswers, setupUsage, takeoverIn } from './setup-answers.ts';
+import {
+  type Ask,
+  floatingAddressesOf,
+  gatherAnswers,
+  type SetupAnswers,
+  setupUsage,
+  takeoverIn,
+} from './setup-answers.ts';
 import { endSetup, foreignFilesIn, formInPlace, savedAnswers, specificationOf } from './setup-folder.ts';
 import { dataFolderFrom, keepRunning, startService } from './start-service.ts';
 
@@ -103,10 +110,10 @@ function formedAnswers(dataFolder: string, values: Values, print: Print): SetupA
 /** Problem('MachineUnfit') */
 async function newAnswers(dataFolder: string, values: Values, print: Print): Promise<SetupAnswers> {
   const answers = await gatherAnswers(values, process.stdin.isTTY ? askLine : undefined);
-  const { host, address, floatingAddress, privateAddress } = answers;
+  const { host, address, privateAddress } = answers;
   const specification = specificationOf(answers);
   const configs = configurationsOf(dataFolder, specification, '');
-  const addresses = floatingAddress === '' ? [] : [floatingAddress];
+  const addresses = floatingAddressesOf(answers);
   const strangers = foreignFilesIn(dataFolder).slice(0, 3).join(', ');
   const cluster = configs.flatMap((config) => config.hosts.map(({ clusterPort }) => clusterPort));
   const needs = { dataFolder, address, ports: [...cluster, ...configs.flatMap(portsOf)], movesAddress: false };
@@ -149,7 +156,7 @@ async function readPasswords(): Promise<Passwords> {
 }
 
 async function configure(cluster: OwnCluster, answers: SetupAnswers, passwords: Passwords, print: Print) {
-  const { domain, name, admin, address, floatingAddress, basePort } = answers;
+  const { domain, name, admin, address, basePort } = answers;
   const user = admin.slice(0, admin.indexOf('@'));
   const isNone = async (command: string): Promise<boolean> => (await cluster.run(command)).length === 0;
   const administrator = { Identity: user, Role: 'ServerAdmin', Password: passwords.administrator };
@@ -163,9 +170,9 @@ async function configure(cluster: OwnCluster, answers: SetupAnswers, passwords: 
     await cluster.run('New-SendConnector', { Name: 'internet', AddressSpaces: ['*'] });
   if (await isNone('Get-DkimKey')) await cluster.run('New-DkimKey', { Domain: domain });
   await cluster.run('Set-InternetConfig', { Fqdn: name });
-  const place = floatingAddress || address;
+  const [place = address, ...further] = floatingAddressesOf(answers);
   const url = new URL(`https://${place.includes(':') ? `[${place}]` : place}:${basePort + 443}`);
-  print(`Mail for ${domain} is served at ${place}. The first mailbox is ${admin}`);
+  print(`Mail for ${domain} is served at ${[place, ...further].join(' and ')}. The first mailbox is ${admin}`);
   print(`The console is at ${url.origin}. Log in as ${user}`);
 }
 

@@ -42,12 +42,16 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
       'SmtpClientAuthenticationDisabled',
     ],
   },
-  'Set-Cluster': { command: 'Get-Cluster', columns: ['TakeoverTime', 'Addresses'] },
+  'Set-Cluster': { command: 'Get-Cluster', columns: ['TakeoverTime', 'Addresses', 'SpreadAddresses'] },
   'Set-ClusterNetwork': { command: 'Get-ClusterNetwork', key: 'Name', columns: ['Role', 'Priority', 'Heartbeat'] },
   'Set-ClusterNode': { command: 'Get-ClusterNode', chosenBy, columns: ['Site', 'Rack'] },
   'Set-ClusterQuorum': { command: 'Get-ClusterQuorum', key: 'Name', columns: ['Kind', 'Path'] },
   'Set-ClusterVersion': { command: 'Get-Cluster', columns: ['FormatLevel'] },
-  'Set-ClusteredMailboxServer': { command: 'Get-ClusteredMailboxServerStatus', chosenBy, columns: ['Addresses'] },
+  'Set-ClusteredMailboxServer': {
+    command: 'Get-ClusteredMailboxServerStatus',
+    chosenBy,
+    columns: ['Addresses', 'SpreadAddresses'],
+  },
   'Set-ContentFilterConfig': {
     command: 'Get-ContentFilterConfig',
     columns: ['QuarantineMailbox', 'SCLQuarantineEnabled', 'QuarantineRetentionPeriod'],

@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
-import { addressOwners } from '../../../cluster/addresses/address-owners.ts';
+import { addressesHeldBy } from '../../../cluster/addresses/address-owners.ts';
 import {
   judgeMaintenance,
   type Keeper,
@@ -148,9 +148,7 @@ function mustBeEmpty(facts: ClusterFacts, host: string, failure: Problem | undef
  * warning.
  */
 async function untilFrontEndsIdle(context: AdminContext, host: string): Promise<void> {
-  const holdsAddress = (document: RegisterDocument): boolean =>
-    addressOwners(document).some(([, { addressHolder }]) => addressHolder === host);
-  if (!(await context.untilFacts(({ document }) => !holdsAddress(document))))
+  if (!(await context.untilFacts(({ document }) => addressesHeldBy(document, host).length === 0)))
     context.reportProgress(`Warning: ${host} still has a floating address, because clients can reach no other node`);
   const waiting = queuesOf(await context.hostConditions([host]), host).reduce((sum, { messages }) => sum + messages, 0);
   if (waiting === 0) return;

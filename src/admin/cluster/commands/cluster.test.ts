@@ -25,6 +25,7 @@ test('Get-Cluster: nobody has changed anything: the usual times, obeyed by all',
   assert.deepEqual(await get(world()), {
     Identity: '0123456789abcdef0123456789abcdef',
     Nodes: ['mbx01-node1', 'mbx01-node2'],
+    SpreadAddresses: false,
     TakeoverTime: '1.9 s',
     ObeyedTimes: ['mbx01-node1 1.9 s (lease 1.5 s)', 'mbx01-node2 1.9 s (lease 1.5 s)'],
     NotYetObeyedBy: [],

@@ -5,7 +5,7 @@ import { formatLevelOf, membersOf } from '../../../cluster/register/format-level
 import { usualTimes } from '../../../cluster/timing.ts';
 import { declareCommand } from '../../command.ts';
 import { printSeconds } from '../../parameters/quantities.ts';
-import { shownAddresses } from '../floating-addresses.ts';
+import { shownAddresses, spreadColumn } from '../floating-addresses.ts';
 
 export const getCluster = declareCommand({
   name: 'Get-Cluster',
@@ -25,7 +25,8 @@ export const getCluster = declareCommand({
     { name: 'NotYetObeyedBy', type: 'list', description: 'Nodes that have not applied TakeoverTime yet.' },
     { name: 'WitnessLog', type: 'boolean', description: 'Whether a witness host keeps the log while a node is off.' },
     { name: 'FormatLevel', type: 'number', description: 'The level that the cluster writes.' },
-    { name: 'Addresses', type: 'list', description: 'Its floating IP addresses, and the host that holds them.' },
+    { name: 'Addresses', type: 'list', description: 'Its floating IP addresses, each with the host that holds it.' },
+    spreadColumn,
   ],
   table: ['Nodes', 'TakeoverTime', 'NotYetObeyedBy', 'FormatLevel', 'WitnessLog'],
   examples: [{ line: 'Get-Cluster -Format List', what: 'Shows which hosts have applied a change.' }],
@@ -44,6 +45,7 @@ export const getCluster = declareCommand({
         WitnessLog: document.keepsWitnessLogs === true,
         FormatLevel: formatLevelOf(document),
         Addresses: shownAddresses(document.clusterAddresses ?? {}),
+        SpreadAddresses: document.clusterAddresses?.shares !== undefined,
       },
     ];
   },

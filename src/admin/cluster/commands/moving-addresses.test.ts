@@ -58,7 +58,7 @@ test('moving address: what cannot be one: refused with what to write, and nothin
   const cluster = clusterWithFrontEnds();
   const refused = (code: string, message: RegExp, parameters: Record<string, unknown>) =>
     assert.rejects(set(cluster, parameters), { code, message });
-  await refused('NothingToSet', /Give -Address or -AddressCommand/, {});
+  await refused('NothingToSet', /Give -Address, -AddressCommand or -SpreadAddresses/, {});
   await refused('AddressInvalid', /write it as 192\.0\.2\.20/, { Address: ['mail.example.org'] });
   await refused('AddressInvalid', /write it as/, { Address: ['192.0.2.20/33'] });
   await refused('AddressInvalid', /192\.0\.2\.20\/24: it is in the list twice/, {

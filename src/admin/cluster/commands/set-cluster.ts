@@ -12,7 +12,7 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { printSeconds } from '../../parameters/quantities.ts';
 import { lineOfText } from '../../parameters/schemas.ts';
-import { addressParameters, changeMovingAddresses } from '../floating-addresses.ts';
+import { addressParameters, changeMovingAddresses, changesAddresses } from '../floating-addresses.ts';
 import { parseTakeoverTime, TAKEOVER_RANGE } from '../takeover-time.ts';
 import { switchWitnessLog } from '../witness-log-switch.ts';
 
@@ -50,13 +50,13 @@ export const setCluster = declareCommand({
   ],
   handler: async (context, { TakeoverTime: text, WitnessLog: keepsLogs, ...given }) => {
     if (keepsLogs !== undefined) await switchWitnessLog(context, keepsLogs);
-    const hasAddress = given.Address !== undefined || given.AddressCommand !== undefined;
+    const hasAddress = changesAddresses(given);
     if (hasAddress) await changeMovingAddresses(context, CLUSTER, given);
     if (text === undefined && (hasAddress || keepsLogs !== undefined)) return;
     if (text === undefined) {
       throw new Problem(
         'NothingToSet',
-        'Cannot change the cluster: give -TakeoverTime, -WitnessLog, -Address or -AddressCommand.',
+        'Cannot change the cluster: give -TakeoverTime, -WitnessLog, -Address, -AddressCommand or -SpreadAddresses.',
       );
     }
     const takeoverMs = present(parseTakeoverTime(text), 'The schema has read it');
