@@ -29,4 +29,7 @@ export const neededLevel = {
   // The holders of [spread floating addresses](docs/guide/floating-address.md#spreading-addresses-over-nodes).
   // Below: one node holds all addresses of a list, and `-SpreadAddresses:true` is refused.
   spreadAddresses: 10,
+  // Reports of the connections to a [floating address](docs/guide/floating-address.md#waiting-clients). Below: they are
+  // exchanged only between updated nodes.
+  connectionReports: 10,
 };

@@ -15,6 +15,7 @@ import { cachedUntilChanged } from '../platform/config/file-cache.ts';
 import { FurtherListeners } from '../platform/network/extra-listeners.ts';
 import { listenShared } from '../platform/network/shared-ports.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
+import type { FloatingConnections } from '../processes/access/resets/floating-connections.ts';
 import { selfServiceParts } from '../processes/access/self-service-parts.ts';
 import { switchedFronts } from '../processes/access/switched-fronts.ts';
 import { HostLinks } from '../processes/common/host-links.ts';
@@ -30,6 +31,7 @@ import type { AdminApiOptions } from '../web/server/http.ts';
 import { readPage } from '../web/server/page-files.ts';
 import { acceptedDomainOf, type PublicSite } from '../web/server/public/public-routes.ts';
 import { SecurityKeys } from '../web/server/security-keys.ts';
+import { floatingConnections, receiveReports } from './connection-resets.ts';
 import { openRole, type RoleParts } from './role-parts.ts';
 
 const machine = { clock: machineClock, random: machineRandom };
@@ -40,7 +42,8 @@ export async function runAccess(dataFolder: string): Promise<void> {
   const { clients, logger, groups } = parts;
   let further: FurtherListeners | undefined;
   const onChange = (): void => further?.followPorts();
-  const { imap, switched, openPorts } = await startFronts(parts, dataFolder, onChange);
+  const floating = floatingConnections(parts, (address) => further?.serversAt(address) ?? new Map());
+  const { imap, switched, openPorts } = await startFronts(parts, dataFolder, { onChange, floating });
   const fronts = [imap, ...switched];
   parts.traffic.sessions = () => fronts.reduce((sum, front) => sum + front.connectionCount(), 0);
   const links = new HostLinks({ network: parts.network, clock: machineClock });
@@ -48,28 +51,34 @@ export async function runAccess(dataFolder: string): Promise<void> {
   const alerts = startAlerts({ ...parts, dataFolder, picture: service.picture, clock: machineClock });
   const pictures = openOverviews(parts, hostFiles.history(dataFolder), service.picture);
   const { history, live } = pictures;
-  const api = await startHttp(parts, dataFolder, { ...service, openPorts, onChange, links }, pictures);
+  const api = await startHttp(parts, dataFolder, { ...service, openPorts, onChange, floating, links }, pictures);
   const watch = parts.watchCertificate((renewed) => {
     for (const each of [...fronts, api]) each.showCertificate(renewed);
   });
   const mail = imap.servers.map((server, index) => ({ port: imap.ports[index] ?? 0, server: () => server }));
   const ports = [...mail, ...switched.flatMap((front) => front.ports), ...api.ports];
   further = new FurtherListeners({ ports, logger, listen: listenShared });
+  receiveReports(parts, floating);
   logger.info({ ports: imap.ports, api: clients.api }, 'clients may connect');
   endWithService(logger, {
     stop: async () => {
       watch.stop();
+      floating.close();
       further.close();
       const closed = [...fronts, api].map((each) => each.close());
       await Promise.all([alerts.stop(), history.stop(), ...closed, parts.lastLogins.save()]);
       parts.people.close();
       groups.close();
     },
-    onHostsChanged: () => groups.reread(),
+    onHostsChanged: () => {
+      groups.reread();
+      floating.followHosts();
+    },
     onClusterNews: () => live.noticed(),
-    onAddresses: (addresses) => {
+    onAddresses: (addresses, announced) => {
       api.isAlsoAt(addresses);
       further.listenAt(addresses);
+      floating.hold(announced);
     },
     report: () => ({
       ...parts.report(),
@@ -88,11 +97,14 @@ export async function runAccess(dataFolder: string): Promise<void> {
   });
 }
 
-/**
- * Rejects if the IMAP ports cannot be bound, which ends the process. `onChange` is called when another port is opened
- * or closed.
- */
-async function startFronts(parts: RoleParts, dataFolder: string, onChange: () => void) {
+interface PortHooks {
+  /** Called when a port is opened or closed. */
+  readonly onChange: () => void;
+  readonly floating: FloatingConnections;
+}
+
+/** Rejects if the IMAP ports cannot be bound, which ends the process. */
+async function startFronts(parts: RoleParts, dataFolder: string, { onChange, floating }: PortHooks) {
   const { config, clients, logger, copies, groups, certificate, loginsBy } = parts;
   const shared: Omit<FrontOptions, 'protocol' | 'listeners' | 'limits' | 'verify'> = {
     certificate,
@@ -102,7 +114,7 @@ async function startFronts(parts: RoleParts, dataFolder: string, onChange: () =>
     clock: machineClock,
     logger,
     admission: parts.admission,
-    prepare: parts.prepareForUsers,
+    prepare: floating.tracking(parts.prepareForUsers),
     listen: listenShared,
   };
   const imap = await startFront({
@@ -120,19 +132,18 @@ async function startFronts(parts: RoleParts, dataFolder: string, onChange: () =>
   return { imap, switched, openPorts };
 }
 
-interface HttpParts extends ReturnType<typeof serviceClient> {
+interface HttpParts extends ReturnType<typeof serviceClient>, PortHooks {
   readonly openPorts: () => PublicSite['ports'];
-  readonly onChange: () => void;
   readonly links: HostLinks;
 }
 
 function startHttp(
   parts: RoleParts,
   dataFolder: string,
-  { keepKey, execute, catalog, isServing, openPorts, onChange, links }: HttpParts,
+  { keepKey, execute, catalog, isServing, openPorts, onChange, floating, links }: HttpParts,
   { history, picture, live }: ReturnType<typeof openOverviews>,
 ): Promise<AdminApi> {
-  const { config, clients, certificate, internet, proxied, logger } = parts;
+  const { config, clients, certificate, internet, logger } = parts;
   const selfService = selfServiceParts(parts, dataFolder, links);
   const site = {
     settings: internet,
@@ -166,8 +177,8 @@ function startHttp(
       const domain = name === internet().fqdn ? undefined : acceptedDomainOf(site, name);
       return domain === undefined ? undefined : await ofDomain(domain);
     },
-    prepare: (server) => proxied.before(server),
-    prepareForUsers: parts.prepareForUsers,
+    prepare: floating.tracking((server) => parts.proxied.before(server)),
+    prepareForUsers: floating.tracking(parts.prepareForUsers),
     listen: listenShared,
     config,
     clients,

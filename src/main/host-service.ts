@@ -187,7 +187,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const administration = openAdministration({ ...served, jobs, alarm, keeper, onChanged: onSeen });
   const { tasks, copyMoves, lift } = administration;
   const edited = openEdited(parts, hostList, administration);
-  const stopListening = listenForRequests(parts, administration, { copies, keeper }, { network, local });
+  const stopListening = listenForRequests(parts, administration, { copies, keeper, frontEnds }, { network, local });
   const isMailboxHost = hostEntry(config, config.host).roles.includes('mailbox');
   const watches: PeriodicTask[] = [];
   const serve = async (first?: RegisterDocument): Promise<void> => {
@@ -310,21 +310,21 @@ function openEdited(parts: HostParts, hostList: HostList, { admin, contexts }: A
   });
 }
 
-/**
- * Opens the cluster port, shared by the copies and the keeper, and the fast path. The returned function closes both.
- */
+/** Opens the cluster port, which other processes share, and the fast path. The returned function closes both. */
 function listenForRequests(
   parts: HostParts,
   { admin, contexts, lift }: Administration,
-  { copies, keeper }: { readonly copies: HostCopies; readonly keeper: HostKeeper },
+  { copies, keeper, frontEnds }: { copies: HostCopies; keeper: HostKeeper; frontEnds: HostFrontEnds },
   { network, local }: Pick<ReturnType<typeof openRegister>, 'network' | 'local'>,
 ): () => void {
   const gate = gateBy(parts.config);
   const accept = (channel: Channel): void => admin.serve(channel, lift.guard(gate), voteHandler(gate, local));
   const stopListening = network.listen(`${parts.config.host}/cluster`, accept, {
     acceptGuest: joinListener(parts, admin, contexts),
-    handOver: (name, arrival) =>
-      name === keeper.serverName ? keeper.handOver(arrival) : copies.handOver(name, arrival),
+    handOver: (name, arrival) => {
+      const named = [keeper, frontEnds].find(({ serverName }) => serverName === name);
+      return named === undefined ? copies.handOver(name, arrival) : named.handOver(arrival);
+    },
   });
   const fastPath = fastPathListener(parts, admin);
   fastPath?.start();

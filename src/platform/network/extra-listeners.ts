@@ -50,6 +50,17 @@ export class FurtherListeners {
       if (!this.#listeners.has(place)) this.#listen(place, address, port);
   }
 
+  /** The servers that accept clients at an extra address now, by port. */
+  serversAt(address: string): ReadonlyMap<number, Server> {
+    const servers = new Map<number, Server>();
+    for (const { port, server } of this.#ports) {
+      const own = server();
+      const isListening = this.#listeners.get(`${address} ${port}`)?.listener.listening === true;
+      if (own !== undefined && (isListening || listensEverywhere(own))) servers.set(port, own);
+    }
+    return servers;
+  }
+
   /** Call it when a port was opened or closed. */
   followPorts(): void {
     this.listenAt(this.#addresses);
@@ -87,6 +98,11 @@ export class FurtherListeners {
   close(): void {
     this.listenAt([]);
   }
+}
+
+function listensEverywhere(server: Server): boolean {
+  const bound = server.address();
+  return typeof bound === 'object' && (bound?.address === '0.0.0.0' || bound?.address === '::');
 }
 
 function end({ listener, sockets }: FurtherListener): void {

@@ -45,8 +45,8 @@ const ORPHAN_LIMIT_MS = 1_000;
 export interface RoleNotices {
   /** The list of hosts has changed. */
   readonly onHostsChanged: () => void;
-  /** The complete list of additional addresses on which to listen. */
-  readonly onAddresses: (addresses: readonly string[]) => void;
+  /** The complete list of additional addresses on which to listen, and those to which clients are led already. */
+  readonly onAddresses: (addresses: readonly string[], announced: readonly string[]) => void;
   /** The cluster's state has changed, so the console should refresh. */
   readonly onClusterNews: () => void;
 }

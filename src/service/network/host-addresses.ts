@@ -66,7 +66,7 @@ export class HostAddresses implements AddressPort {
     });
     this.#held = new HeldAddresses({
       neighbours: () => [...neighboursOf(config), ...floatingAddressesIn(cluster.status().document)],
-      listenAt: (addresses) => frontEnds.listenAt(addresses),
+      listenAt: (addresses, announced) => frontEnds.listenAt(addresses, announced),
       runCommand: runAddressCommand,
       notifyNodes: (address) => this.#notifyNodes(address),
       isNodeUnreachable: () => this.#isNodeUnreachable(),
@@ -181,7 +181,7 @@ export class HostAddresses implements AddressPort {
 }
 
 /** The other nodes that can hold an address. */
-function otherCandidates({ host, hosts }: HostConfig): readonly string[] {
+export function otherCandidates({ host, hosts }: HostConfig): readonly string[] {
   const candidates = hosts.filter((each) => each.name !== host && each.roles.includes('mailbox') && isFrontEnd(each));
   return candidates.map(({ name }) => name);
 }

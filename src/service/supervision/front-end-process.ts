@@ -68,6 +68,11 @@ export class FrontEndProcess {
     });
   }
 
+  /** Whether the current process has finished its start. */
+  get hasResponded(): boolean {
+    return this.#running?.hasResponded === true;
+  }
+
   get stall(): Stall | undefined {
     return this.#running?.watchdog.stall;
   }

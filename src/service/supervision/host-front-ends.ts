@@ -21,6 +21,9 @@ import { temporaryProblem } from '../../base/problem.ts';
 import { isWanted, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { hostEntry } from '../../platform/config/config-lookups.ts';
+import { serverNameOf } from '../../platform/network/channels/endpoints.ts';
+import type { Arrival } from '../../platform/network/channels/socket-pipe.ts';
+import { accessEndpoint } from '../../processes/access/resets/report-method.ts';
 import { FrontEndProcess } from './front-end-process.ts';
 
 /** The front ends start after this time even if a copy is not open, because another node's copy may be active. */
@@ -39,6 +42,7 @@ export interface HostFrontEndsOptions {
 }
 
 export class HostFrontEnds {
+  readonly serverName: string;
   readonly processes: readonly FrontEndProcess[];
   readonly #options: HostFrontEndsOptions;
   #cancel: Cancel | undefined;
@@ -52,6 +56,7 @@ export class HostFrontEnds {
     const { config, dataFolder, clock, logger } = options;
     const { roles } = hostEntry(config, config.host);
     this.#options = options;
+    this.serverName = serverNameOf(accessEndpoint(config.host));
     this.processes = (['hub', 'access'] as const)
       .filter((role) => roles.includes(role))
       .map((role) => new FrontEndProcess({ role, dataFolder, clock, logger }));
@@ -89,8 +94,15 @@ export class HostFrontEnds {
   }
 
   /** Sets the additional addresses to listen on. Call this repeatedly, because a process may have just restarted. */
-  listenAt(addresses: readonly string[]): void {
-    for (const frontEnd of this.processes) frontEnd.notify('onAddresses', addresses);
+  listenAt(addresses: readonly string[], announced: readonly string[]): void {
+    for (const frontEnd of this.processes) frontEnd.notify('onAddresses', addresses, announced);
+  }
+
+  /** Takes a connection from the cluster port, for the first access process. */
+  handOver(arrival: Arrival): void {
+    const access = this.processes.find(({ role }) => role === 'access');
+    if (access?.hasResponded === true) access.process.handOver(arrival);
+    else arrival.socket.destroy();
   }
 
   async rereadSettings(): Promise<void> {

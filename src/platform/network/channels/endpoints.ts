@@ -74,8 +74,9 @@ export function copiesIn({ hosts }: Pick<HostConfig, 'hosts'>, storageGroup: str
 
 /**
  * The routes to an endpoint, best first. Empty if it is not in the configuration. `HOST/cluster` is a host's cluster
- * service, `HOST/queue` its hub, `HOST/keeper` its keeper, and `COPY/copy/STORAGE GROUP` the process of a copy. For an
- * endpoint of this host, these are the addresses on which it listens.
+ * service, `HOST/queue` its hub, `HOST/access` its first access process, `HOST/keeper` its keeper, and
+ * `COPY/copy/STORAGE GROUP` the process of a copy. For an endpoint of this host, these are the addresses on which it
+ * listens.
  */
 export function locateEndpoint(
   config: HostConfig,
@@ -94,6 +95,7 @@ export function locateEndpoint(
 function portOf(host: HostEntry, copy: string, service: string): number | undefined {
   if (service === 'cluster') return host.clusterPort;
   if (service === 'queue') return host.roles.includes('hub') ? host.clusterPort + QUEUE_PORT_OFFSET : undefined;
+  if (service === 'access') return host.roles.includes('access') ? NO_OWN_PORT : undefined;
   if (service === 'keeper') return host.roles.includes('witness') ? NO_OWN_PORT : undefined;
   if (!service.startsWith('copy/')) return undefined;
   const name = copyPortName(service.slice('copy/'.length), copy);

@@ -49,8 +49,8 @@ const probe: DuplicateProbe = {
 export interface HeldAddressesOptions {
   /** The addresses of the other hosts, with which this host communicates constantly. */
   readonly neighbours: () => readonly string[];
-  /** Sets the complete list of extra addresses on which the front ends listen. */
-  readonly listenAt: (addresses: readonly string[]) => void;
+  /** Sets the complete list of extra addresses on which the front ends listen, and those of them that are announced. */
+  readonly listenAt: (addresses: readonly string[], announced: readonly string[]) => void;
   readonly runCommand: typeof runAddressCommand;
   /** Calls `commandRanElsewhere` on the other nodes that can be reached. Never rejects. */
   readonly notifyNodes: (address: string) => Promise<void>;
@@ -64,6 +64,8 @@ interface Held extends FloatingAddress, Pick<WrittenAddress, 'text' | 'ip'> {
   readonly card: string | undefined;
   readonly sinceMs: number;
   announcedMs: number;
+  /** Set once the first announcement, if the address needs one, has been sent. */
+  isAnnounced?: true;
 }
 
 export class HeldAddresses {
@@ -145,7 +147,9 @@ export class HeldAddresses {
   }
 
   #tellFrontEnds(): void {
-    this.#options.listenAt([...this.#held.values()].map(({ text }) => text));
+    const held = [...this.#held.values()];
+    const textOf = ({ text }: Held): string => text;
+    this.#options.listenAt(held.map(textOf), held.filter(({ isAnnounced }) => isAnnounced).map(textOf));
   }
 
   async #tried(work: () => Promise<void>): Promise<void> {
@@ -174,6 +178,9 @@ export class HeldAddresses {
     } else if (held.card !== undefined) await lendAddress(held.text, held.card);
     else if (held.command !== undefined) await this.#repeatAdd(held.text, held.command);
     await (isV6(held.text) ? this.#defendV6(held, nowMs) : this.#announce(held, nowMs));
+    if (held.isAnnounced) return;
+    held.isAnnounced = true;
+    this.#tellFrontEnds();
   }
 
   async #acquire({ text, card, command }: Held): Promise<void> {
