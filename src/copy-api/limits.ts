@@ -166,7 +166,7 @@ export const knownLoginLimits = {
   /** How often a front end looks for open sessions whose announcement is due, and how many it then sends. */
   refreshMs: 10_000,
   refreshedAtOnce: 2_000,
-  maxEntries: 10_000,
+  maxEntries: 100_000,
 };
 
 /** The timing of the pings and reconnects of a channel to a copy. */

@@ -15,7 +15,7 @@ export const davLimits = {
   personalSubjects: 1_000,
   personalBytes: 8 * KIB,
   /** Users whose shared collections a front end remembers. */
-  cachedUsers: 5_000,
+  cachedUsers: 20_000,
   /** The mailboxes that a front end asks at once for one free/busy request. */
   parallelFreeBusy: 32,
   addressCharacters: 320,

@@ -4,7 +4,7 @@ import { defaultsOf, type Settings } from './setting.ts';
 
 export const imapSettings = {
   // After a failover, all users may connect to one host.
-  ...connectionSettings(10_000, 200),
+  ...connectionSettings(50_000, 200),
   offersScram: {
     name: 'ScramLogin',
     kind: 'truth',

@@ -21,7 +21,7 @@ export const admissionLimits = {
   /** The longest pause between those turns, so that a copy that hangs does not shut out the users of others. */
   connectionPauseMs: 250,
   /** Beyond this number the oldest connection begins at once, and meets the limits of its protocol. */
-  waitingConnections: 20_000,
+  waitingConnections: 50_000,
 };
 
 /** One for each process. */

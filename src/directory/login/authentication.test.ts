@@ -167,15 +167,13 @@ test('authentication: far too many at once: a bounded number waits, the rest is 
   copies.activate('node1', store);
   await settle();
   const authenticator = new Authenticator({ finders: [finder], clock, random, logger: silentLogger });
-  const all = Array.from({ length: 300 }, (_, number) =>
-    authenticator.verify({ user: 'anna@example.com', password: `guess ${number}`, remoteAddress: `10.0.0.${number}` }),
-  );
-  const outcomes = (await advanceLogins(clock, 100, Promise.all(all))).map((result) => result.outcome);
   const { maxConcurrentHashes, maxWaitingHashes } = authenticationLimits;
-  assert.equal(
-    outcomes.filter((outcome) => outcome === 'unavailable').length,
-    300 - maxConcurrentHashes - maxWaitingHashes,
-  );
+  const all = Array.from({ length: maxConcurrentHashes + maxWaitingHashes + 42 }, (_, number) => {
+    const remoteAddress = `10.0.${number >> 8}.${number & 255}`;
+    return authenticator.verify({ user: 'anna@example.com', password: `guess ${number}`, remoteAddress });
+  });
+  const outcomes = (await advanceLogins(clock, 100, Promise.all(all))).map((result) => result.outcome);
+  assert.equal(outcomes.filter((outcome) => outcome === 'unavailable').length, 42);
 });
 
 test('failure delays: doubled for each failure of an address, bounded, forgotten after a while', () => {

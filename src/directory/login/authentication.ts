@@ -72,9 +72,12 @@ export const authenticationLimits = {
   maxFirstHashes: 1,
   /** Concurrent password checks at the user directory. */
   maxDirectoryChecks: 8,
-  /** The logins that may wait for their hash, in total and per address. Further ones get a temporary failure. */
-  maxWaitingHashes: 256,
-  maxWaitingPerAddress: 64,
+  /**
+   * The logins that may wait for their hash, in total and per address. Further ones get a temporary failure: they would
+   * not have their turn before the login timeout.
+   */
+  maxWaitingHashes: 2_000,
+  maxWaitingPerAddress: 500,
   /** How long a login waits for an active copy, and then for its answer. */
   waitForActiveMs: 3_000,
   /** With `outlastsFailover`: for how long a new look-up starts, and the pause before it. */

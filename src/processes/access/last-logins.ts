@@ -15,7 +15,7 @@ import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
 
 const SAVE_MS = 60_000;
 /** For all accounts together. The least recently active accounts are evicted first. */
-const MAX_LOGINS = 100_000;
+export const MAX_LOGINS = 200_000;
 
 interface LastLoginsOptions {
   readonly path: string;

@@ -32,7 +32,7 @@ export const emailLimits = {
   /** Pending UID ranges of one mailbox. More are merged into one range per folder. */
   pendingRanges: 256,
   /** Folders whose changes are tracked in memory. Each mailbox counts as `mailboxWeight` additional folders. */
-  trackedFolders: 200_000,
+  trackedFolders: 2_000_000,
   mailboxWeight: 100,
 };
 

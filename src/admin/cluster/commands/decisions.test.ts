@@ -277,7 +277,7 @@ test('transport: defaults of 2007; set, warned of when one message would push al
 test('connections: set for hubs and for mail programs; a list takes the place of the one before; nonsense is refused', async () => {
   const cluster = new FakeCluster();
   for (const [what, all] of [
-    ['ImapSettings', 10_000],
+    ['ImapSettings', 50_000],
     ['TransportConfig', 1_000],
   ] as const) {
     const shown = async () => {
