@@ -158,6 +158,15 @@ test('authentication: the second login of many: no hashing; a changed password c
   assert.equal((await login('anna@example.com', 'changed')).outcome, 'ok');
 });
 
+test('authentication: two mailboxes with the same stored hash log in at once: neither needs another check', async (context) => {
+  const { store, login } = await world();
+  store.add('twin@example.com', PHC);
+  const both = () => Promise.all(['anna', 'twin'].map((name) => login(`${name}@example.com`, 'secret')));
+  await both();
+  const hashes = context.mock.method(PasswordCheck.prototype, 'isRight').mock;
+  assert.deepEqual([(await both()).map(({ outcome }) => outcome), hashes.callCount()], [['ok', 'ok'], 0]);
+});
+
 test('authentication: far too many at once: a bounded number waits, the rest is told to come back', async () => {
   const clock = new ManualClock();
   const copies = new Copies(clock);

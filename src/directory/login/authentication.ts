@@ -464,12 +464,10 @@ export class Authenticator {
     if (credential === undefined) return (await this.#passwords.isRight(password, undefined, remoteAddress)) && false;
     const proof = this.#known.proofOf(password, credential);
     if (this.#known.recognises(proof, credential)) return credential.phc;
-    return await this.#checks.run(proof.toString('hex'), async () => {
-      const phc = await this.#hash(password, credential, remoteAddress);
-      // An imported hash is never remembered, so each login rehashes it until the new one is stored.
-      if (phc) this.#known.seen(this.#known.proofOf(password, { ...credential, phc }), credential);
-      return phc;
-    });
+    const phc = await this.#checks.run(proof.toString('hex'), () => this.#hash(password, credential, remoteAddress));
+    // An imported hash is never remembered, so each login rehashes it until the new one is stored.
+    if (phc) this.#known.seen(this.#known.proofOf(password, { ...credential, phc }), credential);
+    return phc;
   }
 
   async #hash(password: string, credential: Credential, remoteAddress: string): Promise<Checked> {
