@@ -147,6 +147,8 @@ export const PACK_BYTES = 256 * MIB;
 
 /** The cache of verified bodies. A body larger than a quarter of it is never cached whole. */
 export const BODY_CACHE_BYTES = 8 * MIB;
+/** The objects around a cached body. They are larger than the heads of deliveries, which are cached too. */
+export const BODY_CACHE_ENTRY_BYTES = 512;
 /** Sort keys of all folders. Those that THREAD needs of 100,000 messages take about 10 MiB. */
 export const KEPT_COLUMN_BYTES = 64 * MIB;
 /**

@@ -3,9 +3,10 @@
  * stalls holds only a few bytes. Doubling keeps the work linear.
  */
 const FIRST_BYTES = 256;
+const NOTHING = Buffer.alloc(0);
 
 export class GrowingBytes {
-  #buffer = Buffer.alloc(0);
+  #buffer: Buffer = NOTHING;
   #length = 0;
 
   get length(): number {
@@ -36,7 +37,7 @@ export class GrowingBytes {
   /** Hands the memory over to the caller, and starts empty. */
   take(): Buffer {
     const taken = this.view();
-    this.#buffer = Buffer.alloc(0);
+    this.#buffer = NOTHING;
     this.#length = 0;
     return taken;
   }

@@ -59,8 +59,7 @@ export class InputQueue {
   drain(): Buffer {
     const rest = this.#chunks.slice(this.#head);
     if (rest[0] !== undefined) rest[0] = rest[0].subarray(this.#offset);
-    const all = Buffer.concat([this.#line.view(), ...rest]);
-    this.#line.clear();
+    const all = Buffer.concat([this.#line.take(), ...rest]);
     this.#chunks = [];
     this.#head = this.#offset = this.#pending = 0;
     return all;

@@ -16,7 +16,14 @@ import { crc32, joinedCrc32 } from '../../base/checksum.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { ByteRange } from '../../mail/message/section.ts';
 import type { Tally } from '../database/database.ts';
-import { BODY_CACHE_BYTES, BODY_PIECE_BYTES, FRAME_BYTES, LONG_BODIES_REMEMBERED, PACK_BYTES } from '../limits.ts';
+import {
+  BODY_CACHE_BYTES,
+  BODY_CACHE_ENTRY_BYTES,
+  BODY_PIECE_BYTES,
+  FRAME_BYTES,
+  LONG_BODIES_REMEMBERED,
+  PACK_BYTES,
+} from '../limits.ts';
 import { decodeEntry, FrameReader } from './frame-reader.ts';
 import { FRAME_HEAD_BYTES, frameHeadOf, frameLength, tableLength } from './frames.ts';
 import {
@@ -75,7 +82,7 @@ export class Packs {
   readonly #device: PackDevice;
   /** Oldest use first. */
   readonly #cache = new BoundedMap<number, Buffer>(BODY_CACHE_BYTES, {
-    weightOf: (bytes) => bytes.length,
+    weightOf: (bytes) => bytes.length + BODY_CACHE_ENTRY_BYTES,
     onEvict: (bodyId) => this.#pieceChecksums.delete(bodyId),
   });
   readonly #pieceChecksums = new BoundedMap<number, number[]>(LONG_BODIES_REMEMBERED);
