@@ -103,7 +103,7 @@ export class KnownLogins {
     for (const owner of this.#inUse) {
       const known = this.#known.get(nameOf(owner));
       if (known === undefined || this.#isRecent(known.announced, owner)) continue;
-      this.seen(known.proof, owner);
+      this.seen(Buffer.from(known.proof, 'hex'), owner);
       if (++announced === knownLoginLimits.refreshedAtOnce) return;
     }
   }
