@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { mallocEnvironmentFor, nodeOptionsFor, roleMemory } from '../src/platform/process/role-memory.ts';
 import { unpackRelease } from '../tests/support/released-program.ts';
 import type { Figures } from './part.ts';
 import { printTable, threeDigits, twoDecimals } from './table.ts';
@@ -18,9 +19,11 @@ export interface Build {
   readonly name: string;
   /** The build's `holdfast` command. */
   readonly program: string;
+  /** The folder with its `src`. */
+  readonly tree: string;
 }
 
-export const WORKING_TREE: Build = { name: 'working tree', program: join(ROOT, 'bin/holdfast') };
+export const WORKING_TREE: Build = { name: 'working tree', program: join(ROOT, 'bin/holdfast'), tree: ROOT };
 
 /** Unpacks and builds the commit, unless the cache has it. It uses the working tree's Node and packages. */
 export function baselineBuild(revision: string): Build {
@@ -33,10 +36,15 @@ export function baselineBuild(revision: string): Build {
   // The build writes its entry points last.
   if (!existsSync(join(folder, 'dist/main.js'))) unpackRelease(commit, folder);
   const program = join(folder, 'holdfast');
-  // bin/holdfast gives the working tree a compile cache too.
-  const script = `NODE_COMPILE_CACHE="${folder}/compiled" exec "${process.execPath}" "${folder}/dist/main.js" "$@"`;
-  writeFileSync(program, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  return { name: commit.slice(0, 8), program };
+  // bin/holdfast gives the working tree a compile cache and a small service too.
+  const malloc = Object.entries(mallocEnvironmentFor(roleMemory.service)).map(([name, value]) => `${name}=${value}`);
+  const script = `#!/bin/sh
+options=
+case $1 in host | demo) options='${nodeOptionsFor(roleMemory.service).join(' ')}' && export ${malloc.join(' ')} ;; esac
+NODE_COMPILE_CACHE="${folder}/compiled" exec "${process.execPath}" $options "${folder}/dist/main.js" "$@"
+`;
+  writeFileSync(program, script, { mode: 0o755 });
+  return { name: commit.slice(0, 8), program, tree: folder };
 }
 
 interface Round {
@@ -44,13 +52,16 @@ interface Round {
   readonly current: Figures;
 }
 
-/** The order is reversed in every other round, so that a steady drift of the machine's speed affects both alike. */
+/**
+ * Resolves to the means. The order is reversed in every other round, so that a steady drift of the machine's speed
+ * affects both alike.
+ */
 export async function compareBuilds(
   part: string,
   baseline: Build,
   count: number,
   run: (build: Build) => Promise<Figures>,
-): Promise<void> {
+): Promise<Round> {
   const rounds: Round[] = [];
   const turn = (build: Build): Promise<Figures> => {
     process.stdout.write(`== ${part}: ${build.name}, round ${rounds.length + 1} of ${count}\n`);
@@ -60,16 +71,24 @@ export async function compareBuilds(
     if (rounds.length % 2 === 0) rounds.push({ baseline: await turn(baseline), current: await turn(WORKING_TREE) });
     else rounds.push({ current: await turn(WORKING_TREE), baseline: await turn(baseline) });
   }
-  const rows = Object.keys(rounds[0]?.current ?? {}).map((name) => rowOf(name, rounds));
+  const means = {
+    baseline: meansOf(rounds.map((each) => each.baseline)),
+    current: meansOf(rounds.map((each) => each.current)),
+  };
+  const rows = Object.keys(means.current).map((name) => rowOf(name, means, rounds));
   const head = ['what', baseline.name, WORKING_TREE.name, 'ratio', 'ratio in each round'];
   printTable(`${part}: compared with ${baseline.name}${count > 1 ? `, means of ${count} rounds` : ''}`, head, rows);
+  return means;
 }
 
-function rowOf(name: string, rounds: readonly Round[]): string[] {
-  const figureIn = (figures: Figures): number => figures[name] ?? Number.NaN;
-  const meanOf = (build: keyof Round): number =>
-    rounds.reduce((sum, round) => sum + figureIn(round[build]), 0) / rounds.length;
-  const [before, now] = [meanOf('baseline'), meanOf('current')];
-  const ratios = rounds.map(({ baseline, current }) => twoDecimals(figureIn(current) / figureIn(baseline)));
-  return [name, threeDigits(before), threeDigits(now), twoDecimals(now / before), ratios.join(', ')];
+function meansOf(turns: readonly Figures[]): Figures {
+  const meanOf = (name: string): number => turns.reduce((sum, turn) => sum + (turn[name] ?? NaN), 0) / turns.length;
+  return Object.fromEntries(Object.keys(turns[0] ?? {}).map((name) => [name, meanOf(name)]));
+}
+
+function rowOf(name: string, means: Round, rounds: readonly Round[]): string[] {
+  const figureIn = (figures: Figures): number => figures[name] ?? NaN;
+  const ratioIn = ({ baseline, current }: Round): string => twoDecimals(figureIn(current) / figureIn(baseline));
+  const figures = [means.baseline, means.current].map((each) => threeDigits(figureIn(each)));
+  return [name, ...figures, ratioIn(means), rounds.map(ratioIn).join(', ')];
 }

@@ -4,7 +4,9 @@ import { whole } from './table.ts';
 
 const INDEX_LOOKS = 6;
 
-export async function indexed(cluster: DemoCluster): Promise<void> {
+export async function indexed(cluster: {
+  rowsOf(command: string): Promise<readonly Readonly<Record<string, unknown>>[]>;
+}): Promise<void> {
   const startMs = performance.now();
   // The backlog is reported with each commit of the database, so a single report of zero is not enough.
   let doneMs = performance.now();

@@ -10,6 +10,7 @@
  *   npm run bench -- fairness --mode async        with every message in the hub's log
  *   npm run bench -- store --data /mnt/disk       on a disk other than the temporary folder's
  *   npm run bench -- rest --baseline HEAD~9       in alternation with that commit
+ *   npm run bench -- site --only 500 --cut other  only that node loses power
  *
  * If several parts are named, each runs in its own process, so that one part's memory is not counted as another's.
  */
@@ -24,8 +25,13 @@ import { messageOf } from '../src/base/problem.ts';
 import { type Build, baselineBuild, compareBuilds, WORKING_TREE } from './baseline.ts';
 import { machineLine } from './machine.ts';
 import type { Figures, PartOptions } from './part.ts';
+import { printSiteTargets } from './site/site-targets.ts';
 
-type Part = { readonly what: string } & (
+type Part = {
+  readonly what: string;
+  /** Prints the targets, of which some may be ratios to a baseline. */
+  readonly conclude?: (current: Figures, baseline?: Figures) => void;
+} & (
   | { readonly rounds?: never; readonly run: (options: PartOptions) => Promise<void> }
   /** A part that can be compared with a baseline. `rounds` is the default of --rounds. */
   | { readonly rounds: number; readonly run: (options: PartOptions) => Promise<Figures> }
@@ -108,7 +114,9 @@ const PARTS: Readonly<Record<string, Part>> = {
   },
   site: {
     what: 'how many users with mail programs, webmail and calendars a pair serves, and its failover with all of them',
+    rounds: 1,
     run: async (options) => (await import('./site/site.ts')).benchSite(options),
+    conclude: printSiteTargets,
   },
   size: {
     what: 'what grows when a storage group has ten times the mail: 0.8 and 8 GB, on 50 GB of disk',
@@ -132,7 +140,7 @@ const COMPARABLE = Object.keys(PARTS).filter((name) => PARTS[name]?.rounds !== u
 
 const USAGE = `Usage
   npm run bench -- PART... [--quick] [--peer] [--busy] [--mode MODE] [--only TEXT] [--data DIR]
-                           [--baseline COMMIT [--rounds N]]
+                           [--addresses 1|2] [--cut NODE] [--baseline COMMIT [--rounds N]]
 
 Parts
 ${Object.entries(PARTS)
@@ -141,7 +149,7 @@ ${Object.entries(PARTS)
 
 Options
   --quick       fewer rows, shorter times
-  --peer        gives the same work to Dovecot (imap, delivery) or Cyrus (jmap, calendar);
+  --peer        gives the same work to Dovecot (imap, delivery, site) or Cyrus (jmap, calendar);
                 as root, after "npm run peers"
   --busy        other programs compete for all cores (fairness)
   --mode MODE   sync, sync-strict or async (fairness; default: sync)
@@ -149,6 +157,8 @@ Options
                 witness, delivery with --peer); separate several with |, as in 'pair|4 nodes'.
                 For site, the numbers of users, as in '1000|3000'
   --data DIR    measures the disk that holds DIR (default: the system's temporary folder)
+  --addresses N the number of floating addresses, 1 or 2 (site; default: 2, one on each node)
+  --cut NODE    only this node loses power: active or other (site; default: each in turn)
   --baseline COMMIT
                 alternates with that commit, and prints both figures and their ratio (${COMPARABLE.join(', ')})
   --rounds N    the turns that each build gets with --baseline (default: 2 for delivery and imap, otherwise 1)
@@ -161,9 +171,13 @@ const OPTIONS = {
   mode: { type: 'string', default: 'sync' },
   only: { type: 'string', default: '' },
   data: { type: 'string', default: tmpdir() },
+  addresses: { type: 'string', default: '2' },
+  cut: { type: 'string' },
   baseline: { type: 'string' },
   rounds: { type: 'string' },
 } as const;
+
+const NODES = ['active', 'other'] as const;
 
 function parse(args: string[]) {
   const { values, positionals: names } = parseArgs({ args, options: OPTIONS, allowPositionals: true });
@@ -173,6 +187,9 @@ function parse(args: string[]) {
     throw new Error(`--baseline works only with ${COMPARABLE.join(', ')}`);
   if (values.rounds !== undefined && (values.baseline === undefined || !/^[1-9]\d*$/.test(values.rounds)))
     throw new Error('--rounds takes a positive whole number, and needs --baseline');
+  if (!['1', '2'].includes(values.addresses)) throw new Error('--addresses takes 1 or 2');
+  if (values.cut !== undefined && !NODES.some((node) => node === values.cut))
+    throw new Error('--cut takes active or other');
   return { names, values };
 }
 
@@ -181,20 +198,26 @@ type Values = ReturnType<typeof parse>['values'];
 async function runPart(name: string, values: Values): Promise<void> {
   const part = present(PARTS[name], 'The name was checked');
   process.stdout.write(`${machineLine()}\n`);
-  if (values.baseline === undefined || part.rounds === undefined)
-    return void (await runTurn<unknown>(part.run, WORKING_TREE, values));
+  if (part.rounds === undefined) return await runTurn(part.run, WORKING_TREE, values);
+  const run = (build: Build) => runTurn(part.run, build, values);
   const rounds = Number(values.rounds ?? (values.quick ? 1 : part.rounds));
-  await compareBuilds(name, baselineBuild(values.baseline), rounds, (build) => runTurn(part.run, build, values));
+  const { current, baseline } =
+    values.baseline === undefined
+      ? { current: await run(WORKING_TREE), baseline: undefined }
+      : await compareBuilds(name, baselineBuild(values.baseline), rounds, run);
+  part.conclude?.(current, baseline);
   process.stdout.write('\n');
 }
 
 /** Runs a part once, in a new folder. */
-async function runTurn<T>(run: (options: PartOptions) => Promise<T>, { program }: Build, values: Values): Promise<T> {
+async function runTurn<T>(run: (options: PartOptions) => Promise<T>, build: Build, values: Values): Promise<T> {
   const { quick: isQuick, peer: withPeer, busy: isBusy, mode, only, data, baseline } = values;
+  const site = { addresses: Number(values.addresses), cut: NODES.filter((node) => node === (values.cut ?? node)) };
+  const choices = { isCompared: baseline !== undefined, isQuick, withPeer, isBusy, mode, only, ...site };
   mkdirSync(data, { recursive: true });
   const folder = mkdtempSync(join(resolve(data), 'holdfast-bench-'));
   try {
-    return await run({ folder, program, isCompared: baseline !== undefined, isQuick, withPeer, isBusy, mode, only });
+    return await run({ folder, program: build.program, tree: build.tree, ...choices });
   } finally {
     rmSync(folder, { recursive: true, force: true });
     process.stdout.write('\n');

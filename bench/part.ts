@@ -4,6 +4,8 @@ export interface PartOptions {
   readonly folder: string;
   /** The `holdfast` command of the build that is measured. */
   readonly program: string;
+  /** The folder with that build's `src`. */
+  readonly tree: string;
   /** This run is one turn of a comparison with a baseline. */
   readonly isCompared: boolean;
   /** Fewer rows and shorter times, which show only the order of magnitude. */
@@ -16,6 +18,10 @@ export interface PartOptions {
   readonly mode: string;
   /** Selects rows (see `isSelected`). Parts without named rows ignore it. */
   readonly only: string;
+  /** How many floating addresses the site has. */
+  readonly addresses: number;
+  /** The nodes of the site that lose power, in turn: the one with the active copies, or the other. */
+  readonly cut: readonly ('active' | 'other')[];
 }
 
 /** The results that are compared with a baseline's. Each name includes its unit. */

@@ -34,6 +34,12 @@ export function processesOf(host: string, processGroup: number): ProcessFacts[] 
   return found;
 }
 
+/** Their roles are the names of their programs. */
+export function childrenOf(host: string, parent: number): ProcessFacts[] {
+  const pids = readFolder('/proc').filter((entry) => Number(fieldsOf(read(`/proc/${entry}/stat`))[1]) === parent);
+  return pids.map((pid) => ({ host, role: read(`/proc/${pid}/comm`).trim(), pid: Number(pid) }));
+}
+
 export function residentBytes(pid: number): number {
   const line = /VmRSS:\s+(\d+) kB/.exec(read(`/proc/${pid}/status`));
   return Number(line?.[1] ?? 0) * KIB;
@@ -81,8 +87,18 @@ export function processorTimes(pid: number): ProcessorTimes {
 
 /** The CPU time of all threads, including those that have ended. */
 export function processorSeconds(pid: number): number {
+  return secondsAt(pid, 11);
+}
+
+/** The CPU time of the child processes that have ended. */
+export function endedChildrenSeconds(pid: number): number {
+  return secondsAt(pid, 13);
+}
+
+/** The sum of a user time and the system time that follows it. */
+function secondsAt(pid: number, field: number): number {
   const fields = fieldsOf(read(`/proc/${pid}/stat`));
-  return (Number(fields[11] ?? 0) + Number(fields[12] ?? 0)) / TICKS_PER_SECOND;
+  return (Number(fields[field] ?? 0) + Number(fields[field + 1] ?? 0)) / TICKS_PER_SECOND;
 }
 
 /** The busy time of all CPUs since boot, including steal time. */

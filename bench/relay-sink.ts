@@ -12,9 +12,9 @@ export class RelaySink {
   #next = Promise.withResolvers<number>();
   readonly #server: Server = createServer((socket) => this.#serve(socket));
 
-  /** Returns the port, on loopback. */
-  async start(): Promise<number> {
-    await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
+  /** Returns the port. */
+  async start(port = 0, address = '127.0.0.1'): Promise<number> {
+    await new Promise<void>((resolve) => this.#server.listen(port, address, resolve));
     return (this.#server.address() as AddressInfo).port;
   }
 

@@ -1,217 +1,125 @@
 /**
- * The capacity of one pair, in the manner of Exchange's LoadGen. Users (users/user.ts) arrive in steps, until the p99
- * of their requests passes the limit. Then the last step within the limit is restored, and the active node is killed.
+ * The capacity of one pair, in the manner of Exchange's LoadGen, and its failover with all of its users. Users
+ * (users/user.ts) arrive in steps, until the p99 of their requests passes the limit. Then the last step within the
+ * limit is restored, and each node loses power in turn.
  */
-import { type ChildProcess, fork } from 'node:child_process';
 import { present } from '../../src/base/assert.ts';
 import { KIB, MIB, SECOND_MS } from '../../src/base/units.ts';
-import { SERVER_ADDRESS } from '../../src/tools/demo/specification.ts';
-import { DemoCluster, pause } from '../demo-cluster.ts';
-import { changeHaltedCopy, cloneCopy, type Delivery, deliverAll } from '../halted-copy.ts';
-import type { PartOptions } from '../part.ts';
-import { percentiles } from '../percentiles.ts';
-import { processorSeconds, proportionalBytes } from '../processes.ts';
-import { RelaySink } from '../relay-sink.ts';
-import { MixedMail } from '../size-mail.ts';
-import { milliseconds, oneDecimal, printTable, twoDecimals, whole } from '../table.ts';
-import { addressOf, type Measurement, type Orders, type SiteTask } from './protocol.ts';
+import { skipWithoutLab } from '../../tests/support/network-lab.ts';
+import { WORKING_TREE } from '../baseline.ts';
+import { pause } from '../demo-cluster.ts';
+import type { Figures, PartOptions } from '../part.ts';
+import { milliseconds, printTable, twoDecimals, whole } from '../table.ts';
+import { withCleanUp } from './clean-up.ts';
+import { type Fault, repair, strike } from './fault.ts';
+import { Pair } from './pair.ts';
+import { besideDovecot } from './peer.ts';
+import { FIGURES } from './site-targets.ts';
+import { audit, measureRequests, measureStep, type Step, settle } from './steady.ts';
+import { memoryOf } from './usage.ts';
 
 const STEPS = [250, 500, 750, 1_000, 1_500, 2_000, 3_000, 4_000, 5_000];
 const QUICK_STEPS = [250, 500];
+/** The size for which the targets are set. */
+const COMPARED_USERS = 1_500;
 const LIMIT_P99_MS = 250;
-/** The default target of placement. */
-const GROUP_MAILBOXES = 2_000;
-/** More than the webmail's first page. */
-const INBOX_MESSAGES = 60;
-/** The mail that is there at the start has many recipients, so that it is stored quickly. */
-const FILL_RECIPIENTS = 100;
-/** Two of IMAP, and the webmail's event stream. */
-const CONNECTIONS_PER_USER = 3;
-const SETTLE_MS = 15 * SECOND_MS;
-const MEASURE_MS = 45 * SECOND_MS;
-const RECOVERY_LIMIT_MS = 240 * SECOND_MS;
-const AUDIT_LIMIT_MS = 60 * SECOND_MS;
-const ROLES = ['access', 'copy', 'hub', 'service'];
+const RECOVERY_LIMIT_MS = 180 * SECOND_MS;
+/** For a baseline whose idle clients never learn of a power cut. */
+const BASELINE_LIMIT_MS = 30 * SECOND_MS;
+/** After a storm, before the next measurement or fault. */
+const CALM_MS = 10 * SECOND_MS;
 
-interface Step extends Measurement {
-  readonly users: number;
-  /** Cores that were busy, by role; `all` is the whole cluster, and `users` the load generator. */
-  readonly cores: Readonly<Record<string, number>>;
-  /** PSS by role. */
-  readonly bytes: Readonly<Record<string, number>>;
+export async function benchSite(options: PartOptions): Promise<Figures> {
+  const obstacle = skipWithoutLab();
+  if (obstacle !== false) throw new Error(obstacle);
+  const sizes = sizesOf(options);
+  const { withPeer, isCompared } = options;
+  const site = withPeer && !isCompared ? {} : await runSite(options, sizes);
+  return withPeer && !isBaseline(options) ? { ...site, ...(await besideDovecot(options, Math.max(...sizes))) } : site;
 }
 
-export async function benchSite(options: PartOptions): Promise<void> {
-  const sizes = options.only === '' ? (options.isQuick ? QUICK_STEPS : STEPS) : options.only.split('|').map(Number);
-  if (!sizes.every((size) => Number.isSafeInteger(size) && size > 1)) throw new Error('--only takes numbers of users');
-  const mailboxes = Math.max(...sizes);
-  const groups = Math.ceil(mailboxes / GROUP_MAILBOXES);
-  const cluster = await DemoCluster.start(options, groups, 'all', options.mode, ['--groups', String(groups)]);
-  const sink = new RelaySink();
-  let users: Users | undefined;
-  try {
-    await prepare(cluster, mailboxes, await sink.start());
-    users = new Users(cluster);
-    const steps = await climb(cluster, users, sizes);
-    printSteps(steps);
-    await failOver(cluster, users, (steps.findLast(keepsLimit) ?? present(steps[0], 'One step was run')).users);
-  } finally {
-    users?.stop();
-    sink.stop();
-    await cluster.stop();
-  }
+const isBaseline = ({ tree }: PartOptions): boolean => tree !== WORKING_TREE.tree;
+
+function sizesOf({ only, isQuick, isCompared, withPeer }: PartOptions): readonly number[] {
+  const hasOneSize = isCompared || withPeer;
+  if (only === '') return hasOneSize ? [COMPARED_USERS] : isQuick ? QUICK_STEPS : STEPS;
+  const sizes = only.split('|').map(Number);
+  if (!sizes.every((size) => Number.isSafeInteger(size) && size >= 10))
+    throw new Error('--only takes numbers of users, from 10');
+  if (hasOneSize && sizes.length > 1) throw new Error('with --baseline or --peer, --only takes one number of users');
+  return sizes;
 }
 
-/** The process with the users. It runs one order at a time. */
-class Users {
-  readonly #child: ChildProcess;
-
-  constructor(cluster: DemoCluster) {
-    const [smtp = 0, submissions = 0, imaps = 0, web = 0] = ['smtp', 'submissions', 'imaps', 'selfService'].map(
-      (name) => cluster.port(name),
-    );
-    const password = cluster.description.users[0]?.password ?? '';
-    const task: SiteTask = { address: SERVER_ADDRESS, ports: { smtp, submissions, imaps, web }, password };
-    this.#child = fork(new URL('./users/main.ts', import.meta.url), [JSON.stringify(task)], {
-      serialization: 'advanced',
-    });
-  }
-
-  get pid(): number {
-    return this.#child.pid ?? 0;
-  }
-
-  order<Name extends keyof Orders>(name: Name, argument: number) {
-    return new Promise<Awaited<ReturnType<Orders[Name]>>>((resolve, reject) => {
-      const onExit = () => reject(new Error(`the users' process ended during "${name}"`));
-      this.#child.once('exit', onExit).once('message', ({ result }: { result: never }) => {
-        this.#child.off('exit', onExit);
-        resolve(result);
-      });
-      this.#child.send({ name, argument });
-    });
-  }
-
-  stop(): void {
-    this.#child.kill();
-  }
-}
-
-/** Users are spread over the storage groups in turn, and all have the demo's password, with its real hash. */
-async function prepare(cluster: DemoCluster, mailboxes: number, relayPort: number): Promise<void> {
-  const [first = '', second = ''] = (await cluster.allSettled())[0]?.copies ?? [];
-  const demoUsers = cluster.description.users;
-  await cluster.rowsOf('New-SendConnector', {
-    Name: 'out',
-    AddressSpaces: ['*'],
-    SmartHosts: [`127.0.0.1:${relayPort}`],
+function runSite(options: PartOptions, sizes: readonly number[]): Promise<Figures> {
+  return withCleanUp(async (owner) => {
+    // The last release keeps its addresses on one node.
+    const layout = isBaseline(options) ? { ...options, addresses: 1 } : options;
+    const pair = await Pair.start(owner, layout, Math.max(...sizes), options.tree);
+    const step = await climb(pair, sizes, options.isQuick);
+    const faults = await (isBaseline(options) ? failBaseline(pair, step.users) : fail(pair, step.users, options));
+    return {
+      [FIGURES.cores]: step.cores('all'),
+      [FIGURES.memory]: step.bytes('all') / MIB,
+      [FIGURES.connection]: step.bytesPerConnection / KIB,
+      'steady: p99 of interactive requests, ms': step.p99Ms,
+      ...faults,
+    };
   });
-  await cluster.rowsOf('Set-ImapSettings', { MaxConnections: 3 * mailboxes + 100 });
-  await cluster.halt();
-  const mail = new MixedMail();
-  const [roots, clones] = [cluster.copyFolders(first), cluster.copyFolders(second)];
-  for (const [group, root] of roots.entries()) {
-    const numbers = Array.from({ length: mailboxes }, (_, number) => number);
-    const addresses = numbers.filter((number) => number % roots.length === group).map(addressOf);
-    await changeHaltedCopy(root, async (store, commit) => {
-      const [credential = null] = demoUsers.flatMap(({ address }) => store.mailboxByAddress(address)?.credential ?? []);
-      for (const address of addresses) await store.createMailbox({ address, displayName: address, credential });
-      await deliverAll(store, mail, oldMail(addresses), commit);
-    });
-    cloneCopy(root, clones[group] ?? '');
-  }
-  await cluster.resume();
-  await cluster.allSettled();
 }
 
-function* oldMail(addresses: readonly string[]): Generator<Delivery> {
-  for (let turn = 0, number = 0; turn < INBOX_MESSAGES; turn++)
-    for (let start = 0; start < addresses.length; start += FILL_RECIPIENTS)
-      yield { number: number++, recipients: addresses.slice(start, start + FILL_RECIPIENTS) };
-}
+const keepsLimit = ({ p99Ms }: Step): boolean => p99Ms <= LIMIT_P99_MS;
 
-const keepsLimit = ({ interactive }: Measurement): boolean => interactive.p99Ms <= LIMIT_P99_MS;
-
-async function climb(cluster: DemoCluster, users: Users, sizes: readonly number[]): Promise<readonly Step[]> {
+/** Resolves to the last step within the limit, or else the first, whose users are then at work. */
+async function climb(pair: Pair, sizes: readonly number[], isQuick: boolean): Promise<Step> {
+  const processes = () => pair.lastingProcesses();
+  const [subject, idle] = [{ name: 'site', users: pair.users, processes, connectionsPerUser: 3 }, memoryOf(processes)];
   const steps: Step[] = [];
-  for (const size of sizes) {
-    await users.order('resize', size);
-    await pause(SETTLE_MS);
-    const step = await measureStep(cluster, users, size);
-    steps.push(step);
-    printRequests(`site: ${whole(size)} users, ${twoDecimals(step.cores['all'] ?? 0)} cores`, step);
-    if (!keepsLimit(step)) break;
-  }
-  return steps;
-}
-
-async function measureStep(cluster: DemoCluster, users: Users, size: number): Promise<Step> {
-  const processes = [...cluster.processes(), { role: 'users', pid: users.pid }];
-  const byRole = (read: (pid: number) => number): Record<string, number> => {
-    const sums: Record<string, number> = {};
-    for (const { role, pid } of processes) {
-      const value = read(pid);
-      for (const name of role === 'users' ? [role] : [role, 'all']) sums[name] = (sums[name] ?? 0) + value;
-    }
-    return sums;
-  };
-  const [before, startMs] = [byRole(processorSeconds), performance.now()];
-  const measurement = await users.order('measure', MEASURE_MS);
-  const seconds = (performance.now() - startMs) / SECOND_MS;
-  const used = Object.entries(byRole(processorSeconds));
-  const cores = Object.fromEntries(used.map(([role, after]) => [role, (after - (before[role] ?? 0)) / seconds]));
-  return { ...measurement, users: size, cores, bytes: byRole(proportionalBytes) };
-}
-
-function printRequests(title: string, { interactive, byKind, firstFailure }: Measurement): void {
-  const rows = [...byKind, interactive].map(({ kind, count, failed, medianMs, p99Ms }) => {
-    return [kind, whole(count), whole(failed), milliseconds(medianMs), milliseconds(p99Ms)];
-  });
-  printTable(title, ['request', 'count', 'failed', 'p50 ms', 'p99 ms'], rows);
-  if (firstFailure !== undefined) process.stdout.write(`first failure: ${firstFailure}\n`);
+  for (const size of sizes) if (steps.every(keepsLimit)) steps.push(await measureStep(subject, size, idle, isQuick));
+  if (steps.length > 1) printSteps(steps);
+  const step = steps.findLast(keepsLimit) ?? present(steps[0], 'One step was run');
+  if (step !== steps.at(-1)) await settle(pair.users, step.users, isQuick);
+  return step;
 }
 
 function printSteps(steps: readonly Step[]): void {
-  const rows = steps.map(({ users, interactive, cores, bytes }) => [
-    whole(users),
-    whole((interactive.count * SECOND_MS) / MEASURE_MS),
-    milliseconds(interactive.medianMs),
-    milliseconds(interactive.p99Ms),
-    ...['all', ...ROLES, 'users'].map((role) => twoDecimals(cores[role] ?? 0)),
-    ...['all', 'access', 'copy'].map((role) => whole((bytes[role] ?? 0) / MIB)),
+  const rows = steps.map(({ users, perSecond, medianMs, p99Ms, cores, bytes }) => [
+    ...[users, perSecond].map(whole),
+    ...[medianMs, p99Ms].map(milliseconds),
+    ...['all', 'copy', 'access'].map((role) => twoDecimals(cores(role))),
+    whole(bytes('all') / MIB),
   ]);
-  const head = ['users', 'requests/s', 'p50 ms', 'p99 ms', 'cores', ...ROLES, 'generator', 'MiB', 'access', 'copy'];
+  const head = ['users', 'requests/s', 'p50 ms', 'p99 ms', 'cores', 'copy', 'access', 'MiB'];
   printTable('site: all hosts together', head, rows);
   const [first, last] = [steps[0], steps.findLast(keepsLimit)];
   if (first === undefined || last === undefined || first === last) return;
-  const growth = (of: 'cores' | 'bytes') =>
-    ((last[of]['all'] ?? 0) - (first[of]['all'] ?? 0)) / (last.users - first.users);
-  process.stdout.write(
-    `\nFrom ${whole(first.users)} to ${whole(last.users)} users: one more core for ${whole(1 / growth('cores'))} users, ` +
-      `and ${whole(growth('bytes') / CONNECTIONS_PER_USER / KIB)} KiB for each connection\n`,
-  );
+  const perCore = (last.users - first.users) / (last.cores('all') - first.cores('all'));
+  process.stdout.write(`\nFrom ${whole(first.users)} to ${whole(last.users)} users: ${whole(perCore)} for each core\n`);
 }
 
-/** The node with the most active copies also has the floating address. */
-async function failOver(cluster: DemoCluster, users: Users, size: number): Promise<void> {
-  await users.order('resize', size);
-  await pause(SETTLE_MS);
-  const byHost = Map.groupBy(await cluster.allSettled(), ({ activeHost }) => activeHost);
-  const [busiest] = [...byHost].sort(([, one], [, other]) => other.length - one.length);
-  const processGroup = cluster.processGroup(present(busiest, 'A cluster has a storage group')[0]);
-  const recovery = users.order('awaitRecovery', RECOVERY_LIMIT_MS);
-  process.kill(-processGroup, 'SIGKILL');
-  const rows = Object.entries(await recovery).map(([kind, times]) => [
-    kind,
-    whole(times.length),
-    ...percentiles(times, [50, 99, 100]).map((ms) => oneDecimal(ms / SECOND_MS)),
-  ]);
-  printTable('site: the active node is killed', ['clients', 'count', 'half served after s', '99 %', 'all'], rows);
-  await pause(SETTLE_MS);
-  printRequests(`site: ${whole(size)} users on one node`, await users.order('measure', MEASURE_MS));
-  const { acknowledged, missing, duplicated } = await users.order('audit', AUDIT_LIMIT_MS);
+async function fail(pair: Pair, users: number, { cut }: PartOptions): Promise<Figures> {
+  const figures: Record<string, number> = {};
+  let failed: string | undefined;
+  for (const node of cut) {
+    if (failed !== undefined) await repair(pair, failed).then(() => pause(CALM_MS));
+    const outcome = await strike(pair, users, { node, kind: 'loses power', limitMs: RECOVERY_LIMIT_MS });
+    failed = outcome.host;
+    Object.assign(figures, FIGURES.of(node, outcome), { [FIGURES.unserved(node)]: outcome.unserved });
+    await measureRequests(`site, ${whole(users)} users on one node`, pair.users, CALM_MS);
+    await audit(pair.users);
+  }
+  return figures;
+}
+
+/** The baseline's times are those of its best case, a kill, after which its clients reconnect at once. */
+async function failBaseline(pair: Pair, users: number): Promise<Figures> {
+  const kill: Fault = { node: 'active', kind: 'is killed', limitMs: RECOVERY_LIMIT_MS };
+  const killed = await strike(pair, users, kill);
+  await audit(pair.users);
+  await repair(pair, killed.host);
+  const { unserved } = await strike(pair, users, { ...kill, kind: 'loses power', limitMs: BASELINE_LIMIT_MS });
   process.stdout.write(
-    `\n${whole(acknowledged)} messages acknowledged, ${missing} missing, ${duplicated} duplicated\n`,
+    `\nAfter a power cut, ${whole(unserved)} of the baseline's clients were not served within ` +
+      `${BASELINE_LIMIT_MS / SECOND_MS} s. Its times in the ratios are those after kill -9.\n`,
   );
-  if (missing + duplicated > 0) throw new Error('the mail programs have not fetched each acknowledged message once');
+  return { ...FIGURES.of('active', killed), [FIGURES.unserved('active')]: unserved };
 }

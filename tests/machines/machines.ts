@@ -68,7 +68,7 @@ export interface Shape {
 }
 
 /** A test, or a benchmark. */
-interface Owner {
+export interface Owner {
   after(cleanUp: () => void): void;
 }
 
@@ -313,7 +313,9 @@ export class Machines {
   async status(): Promise<{ state: unknown; active: string; holder: string; failed: string }> {
     const [row] = await this.cmdlet('Get-ClusteredMailboxServerStatus');
     const active = /([^\s,]+) <Active/.exec(String(row?.['OperationalMachines']))?.[1] ?? '';
-    const holder = /<(.*?)>/.exec(String(row?.['Addresses']))?.[1] ?? '';
+    const holders = Array.from(String(row?.['Addresses']).matchAll(/<(.*?)>/g), ([, name]) => name);
+    // Spread addresses have several.
+    const holder = holders.includes(active) ? active : (holders[0] ?? '');
     return { state: row?.['State'], active, holder, failed: String(row?.['FailedResources']) };
   }
 

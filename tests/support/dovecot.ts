@@ -15,6 +15,8 @@ const END_MS = 1_000;
 const PASSWORD = 'secret';
 
 export interface PrivateDovecot {
+  /** Of the process that starts the others. */
+  readonly pid: number;
   readonly imapPort: number;
   readonly lmtpPort: number;
   readonly password: string;
@@ -41,7 +43,7 @@ export interface MaildirFacts {
 
 /**
  * Undefined where it is not installed, or we are not root. `settings`: further lines of its configuration.
- * `accounts`: its passdb and userdb. By default every name logs in with one password.
+ * `accounts`: its passdb and userdb. By default every name logs in with one password. `space`: a network namespace.
  */
 export async function startDovecot(
   parent: string,
@@ -49,6 +51,7 @@ export async function startDovecot(
   format: 'maildir' | 'mdbox' | 'sdbox' = 'maildir',
   settings = '',
   accounts = anyAccount(join(parent, 'dovecot')),
+  space?: string,
 ): Promise<PrivateDovecot | undefined> {
   if (!existsSync(DOVECOT) || process.getuid?.() !== 0) return undefined;
   const folder = join(parent, 'dovecot');
@@ -60,13 +63,14 @@ export async function startDovecot(
   const [imapPort, lmtpPort] = [await freePort(), await freePort()];
   const file = join(folder, 'dovecot.conf');
   writeFileSync(file, [configuration(folder, format, imapPort, lmtpPort), accounts, settings].join('\n'));
-  const server = spawn(DOVECOT, ['-F', '-c', file], { stdio: ['ignore', 'inherit', 'inherit'] });
+  const [program, ...words] = space === undefined ? [DOVECOT] : ['ip', 'netns', 'exec', space, DOVECOT];
+  const server = spawn(program, [...words, '-F', '-c', file], { stdio: ['ignore', 'inherit', 'inherit'] });
   await untilAnswers(file);
   if (format !== 'maildir') for (const user of new Set(filled.map((each) => each.user))) convert(file, maildirs, user);
   const administer = (words: readonly string[], input: Buffer): void => {
     execFileSync(DOVEADM, ['-c', file, ...words], { input });
   };
-  return { imapPort, lmtpPort, password: PASSWORD, administer, stop: () => end(server) };
+  return { pid: server.pid ?? 0, imapPort, lmtpPort, password: PASSWORD, administer, stop: () => end(server) };
 }
 
 function fillMaildir(path: string, { messages, factsOf }: FilledFolder): void {

@@ -1,20 +1,21 @@
 /** A CalDAV client, which follows the default calendar with sync-collection and sends its password each time. */
 import { eventText } from '../../calendar-events.ts';
-import { addressOf } from '../protocol.ts';
-import { task } from './context.ts';
+import { addressOf, PASSWORD } from '../protocol.ts';
+import { Route, timed } from './context.ts';
 import { HttpClient } from './http-client.ts';
 
 const NAMESPACES = 'xmlns="DAV:" xmlns:c="urn:ietf:params:xml:ns:caldav"';
 
 export class CalendarClient {
   readonly #http: HttpClient;
+  readonly #authorization: string;
   #path = '';
   #token = '';
   #events = 0;
 
   constructor(user: number) {
-    this.#http = new HttpClient(user);
-    this.#http.authorization = `Basic ${btoa(`${addressOf(user)}:${task.password}`)}`;
+    this.#http = new HttpClient(new Route(user));
+    this.#authorization = `Basic ${btoa(`${addressOf(user)}:${PASSWORD}`)}`;
   }
 
   async start(): Promise<void> {
@@ -34,7 +35,7 @@ export class CalendarClient {
 
   async addEvent(): Promise<void> {
     const [number, headers] = [this.#events++, { 'content-type': 'text/calendar' }];
-    await this.#http.send('CalDAV', 'PUT', `${this.#path}${number}.ics`, eventText(number), headers);
+    await this.#request('PUT', `${this.#path}${number}.ics`, eventText(number), headers);
   }
 
   stop(): void {
@@ -48,6 +49,11 @@ export class CalendarClient {
 
   #send(method: string, path: string, element: string, content: string): Promise<string> {
     const body = `<${element} ${NAMESPACES}>${content}</${element}>`;
-    return this.#http.send('CalDAV', method, path, body, { 'content-type': 'application/xml', depth: 0 });
+    return this.#request(method, path, body, { 'content-type': 'application/xml', depth: '0' });
+  }
+
+  #request(method: string, path: string, body: string, more: Readonly<Record<string, string>>): Promise<string> {
+    const headers = { ...more, authorization: this.#authorization };
+    return timed('CalDAV', () => this.#http.text(path, { method, headers, body }));
   }
 }

@@ -5,6 +5,7 @@ import { MINUTE_MS } from '../../../src/base/units.ts';
 /** Enough for a response's last line. The rest of a large message is dropped unread. */
 const TAIL_BYTES = 512;
 const KEPT_CHARACTERS = 64 * 1_024;
+/** Mail programs wait from 30 to 100 s, also for a connection. */
 const RESPONSE_LIMIT_MS = MINUTE_MS;
 
 export class Conversation {
@@ -27,9 +28,13 @@ export class Conversation {
     return this.#text !== '' || this.#error !== undefined;
   }
 
+  throwIfEnded(): void {
+    if (this.#error !== undefined) throw this.#error;
+  }
+
   /** Resolves to all text since the last exchange, once one of its last lines matches `last`. */
   async exchange(parts: readonly (string | Buffer)[], last: RegExp): Promise<string> {
-    if (this.#error !== undefined) throw this.#error;
+    this.throwIfEnded();
     const limit = setTimeout(() => this.#socket.destroy(new Error('no response')), RESPONSE_LIMIT_MS);
     try {
       return await new Promise((resolve, reject) => {

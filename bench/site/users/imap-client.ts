@@ -1,10 +1,11 @@
 /**
  * A mail program that idles in the inbox over TLS, fetches new mail, and reconnects when it has lost its connection.
- * It keeps no messages, only their UIDs.
+ * It keeps no messages, only their UIDs. In IDLE it sends nothing, not even TCP keep-alives.
  */
-import { addressOf } from '../protocol.ts';
-import { localAddressOf, openSocket, pauseAfterFailures, task, timed, UNATTENDED } from './context.ts';
+import { addressOf, PASSWORD, PORTS, UNATTENDED } from '../protocol.ts';
+import { pauseAfterFailures, Route, timed } from './context.ts';
 import { Conversation } from './conversation.ts';
+import { Presence } from './presence.ts';
 
 const LISTED = '(UID FLAGS RFC822.SIZE BODY.PEEK[HEADER.FIELDS (FROM TO SUBJECT DATE MESSAGE-ID REFERENCES)])';
 
@@ -14,9 +15,12 @@ export type Run = (kind: string, command: string, literal?: Buffer) => Promise<s
 type OnMessage = (message: { uid: number; messageId: string }, run: Run) => Promise<unknown>;
 
 export class ImapClient {
-  /** When it last had logged in and caught up. */
-  connectedMs = Number.NEGATIVE_INFINITY;
+  readonly presence = new Presence(
+    'IMAP',
+    () => new Promise((resolve) => this.enqueue((run) => run('IMAP probe', 'NOOP').then(resolve))),
+  );
   readonly #user: number;
+  readonly #route: Route;
   readonly #onMessage: OnMessage | undefined;
   readonly #jobs: ((run: Run) => Promise<unknown>)[] = [];
   readonly #started = Promise.withResolvers<void>();
@@ -29,6 +33,7 @@ export class ImapClient {
 
   constructor(user: number, onMessage?: OnMessage) {
     this.#user = user;
+    this.#route = new Route(user);
     this.#onMessage = onMessage;
   }
 
@@ -44,37 +49,47 @@ export class ImapClient {
     this.#wake();
   }
 
+  signOutAndIn(): void {
+    if (!this.presence.isSettled) return;
+    this.presence.onLost();
+    this.enqueue((run) => run('IMAP connect', 'LOGOUT').then(() => Promise.reject(new Error('signed out'))));
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#conversation?.close();
   }
 
+  /** It reconnects at once after a connection that has worked, and otherwise after a growing pause. */
   async #keepConnected(): Promise<void> {
     for (let failures = 1; !this.#isStopped; failures++) {
-      const conversation = new Conversation(openSocket(task.ports.imaps, localAddressOf(this.#user), true));
+      const conversation = new Conversation(this.#route.open(PORTS.imaps, true));
       this.#conversation = conversation;
       conversation.onNews = () => this.#wake();
       try {
         await this.#logIn(conversation);
-        failures = 1;
+        failures = 0;
         for (;;) await this.#takeTurn(conversation);
       } catch {
         // `timed` has recorded a failed request. The remedy is always a new connection.
+        this.presence.onLost();
         conversation.close();
       }
+      if (failures === 0) continue;
+      this.#route.tryNext();
       await pauseAfterFailures(failures);
     }
   }
 
   async #logIn(conversation: Conversation): Promise<void> {
     await timed('IMAP connect', () => conversation.exchange([], /^\* /m));
-    await this.#run('IMAP connect', `LOGIN ${addressOf(this.#user)} ${task.password}`);
+    await this.#run('IMAP connect', `LOGIN ${addressOf(this.#user)} ${PASSWORD}`);
     const selected = await this.#run('IMAP connect', 'SELECT INBOX');
     const lastUid = Number(/\[UIDNEXT (\d+)\]/.exec(selected)?.[1]) - 1;
     this.#lastUid ??= lastUid;
     this.#hasNewMail = lastUid > this.#lastUid;
     await this.#run('IMAP connect', 'UID FETCH 1:* (FLAGS)');
-    this.connectedMs = performance.now();
+    this.presence.onCaughtUp(this.#route.host);
     this.#started.resolve();
   }
 
@@ -83,10 +98,12 @@ export class ImapClient {
     const job = this.#jobs.shift();
     if (job !== undefined) return void (await job(this.#run));
     const tag = `t${++this.#commands}`;
+    this.presence.onSent();
     const early = await timed(UNATTENDED.idle, () => conversation.exchange([`${tag} IDLE\r\n`], /^\+ /m));
     this.#noteNewMail(early);
     while (!this.#hasNewMail && this.#jobs.length === 0 && !conversation.hasNews)
       await new Promise<void>((resolve) => (this.#wake = resolve));
+    conversation.throwIfEnded();
     await timed(UNATTENDED.idle, () => this.#complete(tag, ['DONE\r\n']));
   }
 
@@ -108,6 +125,7 @@ export class ImapClient {
   };
 
   async #complete(tag: string, parts: readonly (string | Buffer)[]): Promise<string> {
+    this.presence.onSent();
     const response = (await this.#conversation?.exchange(parts, /^t\d+ (OK|NO|BAD) /m)) ?? '';
     const last = response.slice(response.lastIndexOf(`${tag} `));
     if (!last.startsWith(`${tag} OK`)) throw new Error(last.trim());

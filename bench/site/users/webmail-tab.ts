@@ -1,20 +1,20 @@
 /**
- * A tab of the webmail that shows the inbox. The webmail's own cache and list decide what it requests after a change,
- * so only the parts that need a browser are imitated here.
+ * A tab of the webmail that shows the inbox. The webmail's own code (page.ts) decides what it requests after a change,
+ * and how it retries and reconnects. Only the user's clicks are imitated here.
  */
-import { finished } from 'node:stream/promises';
-import { MailCache } from '../../../src/web/webmail/client/mail-cache.ts';
-import { checkSet, Responses } from '../../../src/web/webmail/client/responses.ts';
-import type { Invocation, SetResponse } from '../../../src/web/webmail/client/types.ts';
-import { limits } from '../../../src/web/webmail/limits.ts';
-import { ListWindow } from '../../../src/web/webmail/list/list-window.ts';
-import { folderScope, parseSearch } from '../../../src/web/webmail/list/search.ts';
-import { addressOf } from '../protocol.ts';
-import { pauseAfterFailures, task, timed, UNATTENDED } from './context.ts';
-import { HttpClient } from './http-client.ts';
+import type { IncomingMessage } from 'node:http';
+import { setImmediate } from 'node:timers/promises';
+import type { MailCache } from '../../../src/web/webmail/client/mail-cache.ts';
+import type { SetResponse } from '../../../src/web/webmail/client/types.ts';
+import type { ListWindow } from '../../../src/web/webmail/list/list-window.ts';
+import { addressOf, PASSWORD } from '../protocol.ts';
+import { Browser } from './browser.ts';
+import { pauseAfterFailures, Route, timed } from './context.ts';
+import type { OpenPage, Page } from './page-loader.ts';
+import { Presence } from './presence.ts';
 
-const USING = ['core', 'mail', 'submission'].map((name) => `urn:ietf:params:jmap:${name}`);
 const VISIBLE_ROWS = 12;
+const SIGN_IN_ATTEMPTS = 10;
 const OPENED = [
   'from',
   'to',
@@ -28,50 +28,44 @@ const OPENED = [
   'bodyValues',
 ];
 
-interface Session {
-  readonly apiUrl: string;
-  readonly eventSourceUrl: string;
-  readonly primaryAccounts: Readonly<Record<string, string>>;
-}
-
 export class WebmailTab {
-  /** When it last had opened its event stream and caught up. */
-  connectedMs = Number.NEGATIVE_INFINITY;
+  readonly presence = new Presence('webmail', () => this.#cache.call('Email/get', { ids: [], properties: ['id'] }));
   readonly #user: number;
   readonly #isVisible: boolean;
-  readonly #http: HttpClient;
+  readonly #openPage: OpenPage;
+  readonly #route: Route;
+  #browser: Browser | undefined;
+  #page!: Page;
   #cache!: MailCache;
   #list!: ListWindow;
+  #events: IncomingMessage | undefined;
   #identityId: string | undefined;
   #isStopped = false;
 
-  constructor(user: number, isVisible: boolean) {
+  constructor(user: number, isVisible: boolean, openPage: OpenPage) {
     this.#user = user;
     this.#isVisible = isVisible;
-    this.#http = new HttpClient(user);
+    this.#openPage = openPage;
+    this.#route = new Route(user);
   }
 
+  /** The user tries again until she is signed in. */
   async start(): Promise<void> {
-    const login = { name: addressOf(this.#user), password: task.password };
-    const { session: token } = await this.#http.post<{ session: string }>('webmail login', '/my/log-in', login);
-    this.#http.authorization = `Bearer ${token}`;
-    const session = JSON.parse(await this.#http.send('webmail login', 'GET', '/.well-known/jmap')) as Session;
-    const apiPath = new URL(session.apiUrl).pathname;
-    this.#cache = new MailCache(session.primaryAccounts[USING[1] ?? ''] ?? '', (calls) => this.#send(apiPath, calls));
-    await this.#cache.sync();
-    if (this.#cache.error !== undefined) throw this.#cache.error;
-    this.#list = new ListWindow(this.#cache, folderScope(this.#folderId('inbox')));
-    await this.#list.show(0, VISIBLE_ROWS);
-    // The list's view does this whenever it is rendered, unless the tab is in the background.
-    for (const source of this.#isVisible ? [this.#cache, this.#list] : [])
-      source.subscribe(() => void this.#list.show(0, VISIBLE_ROWS));
-    void this.#listen(session.eventSourceUrl);
+    for (let failures = 1; !this.#isStopped; failures++) {
+      try {
+        return await this.#signIn();
+      } catch (error) {
+        if (failures === SIGN_IN_ATTEMPTS) throw error;
+        await pauseAfterFailures(failures);
+      }
+    }
   }
 
-  /** The page's timers: reminders, and labels and notices while it is visible. */
-  async poll(): Promise<void> {
-    for (const action of ['collections', ...(this.#isVisible ? ['labels', 'rules', 'mailbox'] : [])])
-      await this.#http.post(UNATTENDED.polls, `/my/${action}`, {});
+  async signOutAndIn(): Promise<void> {
+    if (!this.presence.isSettled) return;
+    this.presence.onLost();
+    await this.#page.logOut();
+    await this.start();
   }
 
   /** Opens the newest unread message, and marks it as read. */
@@ -84,8 +78,8 @@ export class WebmailTab {
   }
 
   async search(text: string): Promise<void> {
-    const scope = parseSearch(text, this.#cache.mailboxes ?? []);
-    if ('filter' in scope) await new ListWindow(this.#cache, scope).show(0, VISIBLE_ROWS);
+    const scope = this.#page.parseSearch(text, this.#cache.mailboxes ?? []);
+    if ('filter' in scope) await new this.#page.ListWindow(this.#cache, scope).show(0, VISIBLE_ROWS);
   }
 
   /** Saves a draft, submits it, and files it in Sent. */
@@ -109,61 +103,47 @@ export class WebmailTab {
 
   stop(): void {
     this.#isStopped = true;
-    this.#http.close();
+    this.#browser?.close();
   }
 
   #folderId(role: string): string {
     return this.#cache.withRole(role)?.id ?? '';
   }
 
-  /** The page syncs after its own writes, without waiting for the event. */
   async #set(type: string, args: object): Promise<SetResponse> {
-    const response = checkSet(await this.#cache.call<SetResponse>(`${type}/set`, args));
-    void this.#cache.sync();
-    return response;
+    return this.#page.checkSet(await this.#cache.call<SetResponse>(`${type}/set`, args));
   }
 
-  async #send(apiPath: string, methodCalls: readonly Invocation[]): Promise<Responses> {
-    const request = { using: USING, methodCalls };
-    const response = await this.#http.post<{ methodResponses: Invocation[] }>(kindOf(methodCalls), apiPath, request);
-    return new Responses(response.methodResponses);
+  async #signIn(): Promise<void> {
+    this.#browser?.close();
+    const browser = new Browser(this.#route, this.#isVisible, (events) => void this.#follow(events));
+    this.#browser = browser;
+    // The browser has the page's other files in its cache.
+    await timed('webmail login', () => browser.http.text('/', { method: 'GET' }));
+    this.#page = this.#openPage(browser.globals());
+    const cache = await this.#page.signIn(addressOf(this.#user), PASSWORD);
+    this.#cache = cache;
+    await cache.syncTo({});
+    if (cache.error !== undefined) throw cache.error;
+    const list = new this.#page.ListWindow(cache, this.#page.folderScope(this.#folderId('inbox')));
+    this.#list = list;
+    await list.show(0, VISIBLE_ROWS);
+    // The list's view does this whenever it is rendered, unless the tab is in the background.
+    for (const source of this.#isVisible ? [cache, list] : []) source.subscribe(() => void list.show(0, VISIBLE_ROWS));
   }
 
-  async #listen(template: string): Promise<void> {
-    const variables: Record<string, string> = { types: '*', closeafter: 'no', ping: String(limits.pingSeconds) };
-    const url = new URL(template.replace(/\{(\w+)\}/g, (_, name: string) => variables[name] ?? ''));
-    for (let failures = 1; !this.#isStopped; failures++) {
-      const follow = async (): Promise<void> => {
-        const events = await timed('webmail login', () => this.#http.open('GET', url.pathname + url.search));
-        events.on('data', (bytes: Buffer) => this.#onEvents(bytes.toString()));
-        await Promise.all([finished(events), this.#catchUp().then(() => (failures = 1))]);
-      };
-      // However the stream ends, the remedy is to open another.
-      await Promise.allSettled([follow()]);
-      await pauseAfterFailures(failures);
-    }
+  /**
+   * The front end opens a stream once it has the account's states from the active copy. The tab has caught up when the
+   * sync has ended that the page may start in response.
+   */
+  async #follow(events: IncomingMessage): Promise<void> {
+    const host = events.socket.remoteAddress ?? '';
+    this.#events = events;
+    events.once('close', () => this.#events === events && this.presence.onLost());
+    await setImmediate();
+    // Without states, this requests nothing unless the last sync has failed.
+    await this.#cache.syncTo({});
+    while (this.#cache.error !== undefined) await this.#cache.nextChange();
+    if (!events.destroyed) this.presence.onCaughtUp(host);
   }
-
-  /** The server writes each event at once, so none is split. */
-  #onEvents(text: string): void {
-    for (const [, states = ''] of text.matchAll(/"changed":\{"[^"]+":(\{.*?\})/g))
-      void this.#cache.syncTo(JSON.parse(states) as Record<string, string>);
-  }
-
-  async #catchUp(): Promise<void> {
-    for (let failures = 1; !this.#isStopped; failures++) {
-      await this.#cache.sync();
-      if (this.#cache.error === undefined) break;
-      await pauseAfterFailures(failures);
-    }
-    this.connectedMs = performance.now();
-  }
-}
-
-function kindOf(calls: readonly Invocation[]): string {
-  const has = (test: RegExp): boolean => calls.some(([name]) => test.test(name));
-  if (has(/\/changes$/)) return 'webmail sync';
-  if (has(/\/set$/)) return 'webmail change or send';
-  if (has(/^SearchSnippet/) || JSON.stringify(calls[0]).includes('"text":')) return 'webmail search';
-  return calls[0]?.[1] !== undefined && 'fetchHTMLBodyValues' in calls[0][1] ? 'webmail open' : 'webmail list';
 }
