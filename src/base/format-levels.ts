@@ -32,4 +32,7 @@ export const neededLevel = {
   // Reports of the connections to a [floating address](docs/guide/floating-address.md#waiting-clients). Below: they are
   // exchanged only between updated nodes.
   connectionReports: 10,
+  // A copy checks the web session inside a JMAP call, and reports whether sharing has changed. Below: a front end asks
+  // a copy of the last release for the session before each call, and for the user's accounts every 30 s.
+  jmapChecks: 10,
 };

@@ -32,7 +32,6 @@ interface Outcome {
 type CallContext = ReturnType<typeof retrySupport> & Pick<MethodContext, 'isReferenced'>;
 
 export class CallRunner {
-  hasWritten = false;
   readonly #context: AccountContext;
   readonly #frontEnd: Peer;
   readonly #run: Run;
@@ -97,7 +96,6 @@ export class CallRunner {
     const callKey = `${this.#run.key} ${step}`;
     const isReferenced = later.some(({ call }) => refersTo(call[1], callId));
     const write = (): Promise<Outcome> => {
-      this.hasWritten = true;
       liveMailbox(store, mailbox.guid);
       const retry = retrySupport(this.#context, callKey);
       return retry.remember('outcome', () => this.#invoke(method, args, { ...retry, isReferenced }));

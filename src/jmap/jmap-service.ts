@@ -4,13 +4,14 @@ import { messageOf, temporaryProblem } from '../base/problem.ts';
 import { handler, handlersOf, type MethodHandler } from '../base/wire/method.ts';
 import type { Channel } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
+import { isClaimValid } from '../mailbox/handlers/sign-in/sign-in-handlers.ts';
 import type { MailStore } from '../store/mail-store.ts';
 import { type AccountSource, listAccounts, liveMailbox, openAccount, type ServicePorts } from './accounts.ts';
 import { Downloads } from './blobs/downloads.ts';
 import { extendUpload, uploadName } from './blobs/uploads.ts';
 import { CallRunner } from './call-runner.ts';
 import type { AccountContext } from './core/method.ts';
-import { type Access, copyMethods, STREAM_ENDED, uploadChunk } from './core/protocol.ts';
+import { type Access, copyMethods, type Run, STREAM_ENDED, sessionUnchecked, uploadChunk } from './core/protocol.ts';
 import { StateWaits } from './state-waits.ts';
 
 interface Activation {
@@ -33,7 +34,7 @@ export class JmapService {
   /** Closes the channels that use the previous store, so that their requests go to the new active copy. */
   serve(store: MailStore | undefined): void {
     if (this.#activation?.store === store) return;
-    this.#activation = store && { store, downloads: new Downloads(), waits: new StateWaits() };
+    this.#activation = store && { store, downloads: new Downloads(), waits: new StateWaits(this.#ports) };
     for (const channel of this.#channels) channel.close('this copy no longer serves');
   }
 
@@ -49,10 +50,10 @@ export class JmapService {
         () => undefined,
         () => ({ ...activation, ports, frontEnd }),
       ),
-      notices: { [STREAM_ENDED]: (streamId) => activation.waits.wake(streamId.toString()) },
+      notices: { [STREAM_ENDED]: (streamId) => activation.waits.end(streamId.toString()) },
       onClose: () => {
         this.#channels.delete(channel);
-        activation.waits.wake(frontEnd);
+        activation.waits.end(frontEnd);
       },
       onInternalError: (method, error) =>
         ports.logger.error({ method, reason: messageOf(error) }, 'a JMAP request failed'),
@@ -62,7 +63,11 @@ export class JmapService {
 }
 
 /** The runner encodes its response itself. */
-const encodedRun = { ...copyMethods.run, response: copyMethods.download.response };
+const encoded = { response: copyMethods.download.response };
+
+function runCalls(run: Run, served: Served): Promise<Buffer> {
+  return inAccount(served, run, (context) => new CallRunner(context, served.frontEnd, run).run());
+}
 
 const handlers: readonly MethodHandler<Served>[] = [
   handler(copyMethods.accounts, async ({ user, groups, isHome }, served: Served) => {
@@ -73,14 +78,12 @@ const handlers: readonly MethodHandler<Served>[] = [
       await served.store.settled();
     }
   }),
-  handler(encodedRun, (run, served: Served) =>
-    inAccount(served, run, async (context) => {
-      const runner = new CallRunner(context, served.frontEnd, run);
-      const response = await runner.run();
-      if (runner.hasWritten) served.waits.wake(run.accountId);
-      return response;
-    }),
-  ),
+  handler(copyMethods.sharingVersion, (_request, { store }: Served) => store.sharingLsn),
+  handler({ ...copyMethods.run, ...encoded }, runCalls),
+  handler({ ...copyMethods.runInSession, ...encoded }, ({ claim, ...run }, served: Served) => {
+    if (!isClaimValid(served.store, run.user.guid, claim)) throw sessionUnchecked();
+    return runCalls(run, served);
+  }),
   handler(copyMethods.upload, (body, served: Served) => {
     const { uploadId, offset, bytes, ...access } = decode(uploadChunk, body);
     return inAccount(served, access, (context) => extendUpload(context, uploadId, offset, bytes));
@@ -91,10 +94,9 @@ const handlers: readonly MethodHandler<Served>[] = [
   handler(copyMethods.download, ({ blobId, offset, ...access }, served: Served) =>
     inAccount(served, access, (context) => served.downloads.chunk(context, blobId, offset)),
   ),
-  handler(copyMethods.states, async (request, served: Served) => {
-    await served.waits.wait(request);
-    return await inAccount(served, request, (context) => served.waits.currentStates(context, request, served.frontEnd));
-  }),
+  handler(copyMethods.states, (request, served: Served) =>
+    served.waits.next(request, served.frontEnd, (work) => inAccount(served, request, work)),
+  ),
 ];
 
 /**

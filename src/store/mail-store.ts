@@ -192,8 +192,10 @@ export interface MailStore {
   listen(folderId: number, listener: (event: FolderEvent) => void): () => void;
   /** Like `listen`, for all present and future folders of a mailbox. */
   listenToFolders(mailboxId: number, listener: (event: FolderEvent) => void): () => void;
-  /** Like `listen`, for changes to a mailbox's visible folders, its subscriptions or their metadata. */
+  /** Like `listen`, for changes to a mailbox's visible folders, subscriptions, metadata, scripts or settings. */
   listenToOutline(mailboxId: number, listener: (lsn: number) => void): () => void;
+  /** It changes whenever the mailboxes that some user may open may have changed, and with each activation. */
+  readonly sharingLsn: number;
 }
 
 export interface DeletedItems {

@@ -161,7 +161,7 @@ export class StorageGroup implements MailStore {
       onRecorded: (facts, lsn) => this.#onRecorded(facts, lsn),
     });
     this.stored = new StoredMessages(this.#queries, packs);
-    this.#listeners = new Listeners(logger, (event) => {
+    this.#listeners = new Listeners(logger, database.appliedLsn, (event) => {
       this.stored.note(event);
       this.emailIndex.noteEvent(event);
     });
@@ -410,6 +410,10 @@ export class StorageGroup implements MailStore {
 
   listenToFolders(mailboxId: number, listener: FolderListener): () => void {
     return this.#listeners.addForFolders(mailboxId, this.folders(mailboxId), listener);
+  }
+
+  get sharingLsn(): number {
+    return this.#listeners.sharingLsn;
   }
 
   listenToOutline(mailboxId: number, listener: (lsn: number) => void): () => void {

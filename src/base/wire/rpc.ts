@@ -18,7 +18,8 @@ const KIND_PROBLEM = 3;
 const KIND_NOTICE = 4;
 const RESPONSE_HEAD_BYTES = 5;
 
-const MAX_OPEN_REQUESTS = 10_000;
+/** Each of a front end's JMAP event streams has one request open for each of its user's accounts. */
+export const MAX_OPEN_REQUESTS = 100_000;
 
 export type RpcHandler = (body: Buffer, remoteHost: string) => Promise<Uint8Array> | Uint8Array;
 

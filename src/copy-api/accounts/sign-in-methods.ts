@@ -3,6 +3,7 @@
  * session by its hash. No response contains a TOTP secret: the active copy checks the codes.
  */
 import * as v from 'valibot';
+import { sha256 } from '../../base/checksum.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';
 import { mailAddress as address, count, text } from '../../base/wire/schemas.ts';
 import { byCommands, mailboxGuid as guid } from '../copy-protocol.ts';
@@ -54,6 +55,18 @@ const accountSchema = v.object({
   session: v.optional(v.object({ ...shownSession, proof: v.string(), remainingMs: count })),
 });
 export type SignInAccount = Checked<typeof accountSchema>;
+
+/** A session as a front end last saw it. If the copy computes the same `digest`, the front end's checks still hold. */
+export const sessionClaim = v.object({ hash, digest: text(64) });
+export type SessionClaim = Checked<typeof sessionClaim>;
+
+/** It covers all that a front end's checks read, except the time that the session has left. */
+export function sessionDigest({ session, ...account }: SignInAccount): string {
+  const { address, mailboxId, phc, generation, disabledProtocols, needsSecondFactor, isProviderOnly } = account;
+  const ofAccount = [address, mailboxId, phc, generation, disabledProtocols, needsSecondFactor, isProviderOnly];
+  const ofSession = session && [session.hash, session.stage, session.method, session.pageGeneration, session.proof];
+  return sha256(Buffer.from(JSON.stringify([ofAccount, ofSession]))).toString('hex', 0, 16);
+}
 
 export const signInMethods = {
   /** `closed`: the mailbox is locked or shared. Null: this storage group does not know it. */

@@ -1,11 +1,12 @@
 /**
  * Web sessions as a front end sees them. They are stored with the mailbox, and each request checks its session at the
- * active copy. So every front end accepts a session, and its end takes effect at once.
+ * active copy, with a request of its own or inside a JMAP call. So every front end accepts a session, and its end takes effect at once.
  */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import type { Method, ResponseOf } from '../../base/wire/method.ts';
-import { signInMethods } from '../../copy-api/accounts/sign-in-methods.ts';
+import { type SessionClaim, sessionDigest, signInMethods } from '../../copy-api/accounts/sign-in-methods.ts';
 import type { AccountPolicy } from '../../settings/account-policy.ts';
 import type { KnownGroups } from '../known-groups.ts';
 import type { HeldAccount } from '../login/account-watch.ts';
@@ -53,10 +54,14 @@ export interface StoredSession extends NonNullable<FoundAccount['session']> {
   watch(protocol: string, end: () => void): Cancel;
 }
 
+export const RECALLED_SESSIONS = 40_000;
+
 /** The methods throw a temporary Problem while the mailbox or the directory is unreachable. */
 export class WebSessions {
   readonly accounts: AccountFinder;
   readonly #options: WebSessionsOptions;
+  /** By hash: what the last check of each session has found. */
+  readonly #checked = new BoundedMap<string, FoundAccount>(RECALLED_SESSIONS);
 
   constructor(options: WebSessionsOptions) {
     this.#options = options;
@@ -84,24 +89,41 @@ export class WebSessions {
     return session?.stage === 'pending' ? undefined : session;
   }
 
+  /**
+   * Like `use`, but from the last check instead of a request. Nothing may be done for the user until her copy has
+   * confirmed the claim. If the result is undefined, `use` decides.
+   */
+  async recall(
+    token: string,
+    remoteAddress: string,
+  ): Promise<{ account: FoundAccount; claim: SessionClaim } | undefined> {
+    const account = this.#checked.get(sessionHash(token));
+    const session = account?.session;
+    if (account === undefined || session === undefined || !this.isAllowed(session)) return undefined;
+    const held = await this.#hold(account, loginOf(session, token), remoteAddress);
+    return held && { account, claim: { hash: session.hash, digest: sessionDigest(account) } };
+  }
+
   /** Like `use`, but also returns a pending session. */
   async find(token: string, remoteAddress: string): Promise<StoredSession | undefined> {
     const { authenticator } = this.#options;
     const [guid, hash] = [guidOfSession(token), sessionHash(token)];
     if (guid === undefined) return undefined;
     const account = await this.accounts.find(guid, hash);
+    this.#checked.delete(hash);
     // An invented GUID costs a request to every storage group.
     if (account === 'unknown') await authenticator.refuse(remoteAddress);
     if (typeof account === 'string' || account.session === undefined) return undefined;
     const { session, finder } = account;
     const call: StoredSession['call'] = (method, request) =>
       callActive(finder, method, { ...request, guid, hash } as never);
-    const login = session.method === 'password' && session.proof !== '' ? unsealLogin(session.proof, token) : undefined;
+    const login = loginOf(session, token);
     const held = this.isAllowed(session) ? await this.#hold(account, login, remoteAddress) : undefined;
     if (held === undefined) {
       await call(signInMethods.end, { ended: hash });
       return undefined;
     }
+    if (session.stage !== 'pending') this.#checked.set(hash, account);
     const watched = { ...held, webSession: hash, isSingleFactor: session.stage === 'single' };
     const watch: StoredSession['watch'] = (protocol, end) =>
       this.#watch({ ...watched, protocol }, session.remainingMs, end);
@@ -144,4 +166,11 @@ export class WebSessions {
     const cancels = [authenticator.accounts.watch(account, onEnd), clock.after(remainingMs, onEnd)];
     return release;
   }
+}
+
+function loginOf(
+  { method, proof }: Pick<StoredSession, 'method' | 'proof'>,
+  token: string,
+): DirectoryLogin | undefined {
+  return method === 'password' && proof !== '' ? unsealLogin(proof, token) : undefined;
 }

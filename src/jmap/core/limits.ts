@@ -32,7 +32,10 @@ export const jmapLimits = {
   accountListMs: 30 * SECOND_MS,
   /** The same for a user who has only event streams open. Each renewal asks every storage group. */
   idleAccountListMs: 5 * MINUTE_MS,
-  cachedAccounts: 20_000,
+  /** The same while no storage group reports a change of sharing, and how long one such report is reused. */
+  unchangedAccountListMs: 60 * MINUTE_MS,
+  sharingVersionMs: 5 * SECOND_MS,
+  cachedAccounts: 50_000,
   /** Uploads and downloads travel between a front end and a copy in chunks of this size. */
   chunkBytes: 512 * KIB,
   /** The blobs that a copy keeps open between two chunks, and for how long. */
@@ -41,8 +44,12 @@ export const jmapLimits = {
   callTimeoutMs: 2 * MINUTE_MS,
   /** How long to wait for another storage group's list of accounts, which must not delay the user's own account. */
   listTimeoutMs: 3 * SECOND_MS,
-  /** A copy answers a wait for new states after this time, even without a change. */
-  stateWaitMs: 30 * SECOND_MS,
-  /** The pause between two requests for one account's states for one event stream. */
+  /** A copy answers a wait for new states within this time, which must be below `callTimeoutMs`. */
+  stateWaitMs: 110 * SECOND_MS,
+  /** It computes them after this time even without a change. */
+  stateRenewalMs: 30 * MINUTE_MS,
+  /** How long it keeps the states for a stream's next wait. */
+  unusedWatchMs: 30 * SECOND_MS,
+  /** The least time between two requests for one account's states for one event stream. */
   pushPauseMs: 100,
 } as const;

@@ -1,9 +1,11 @@
 /** The requests between a front end and the JMAP service of an active copy. Neither end holds a session. */
 import * as v from 'valibot';
 import * as b from '../../base/binary.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { BYTES, type Checked, defineMethod, type RequestOf } from '../../base/wire/method.ts';
 import { count, mailAddress } from '../../base/wire/schemas.ts';
+import { sessionClaim } from '../../copy-api/accounts/sign-in-methods.ts';
 import { mailboxGuid } from '../../copy-api/copy-protocol.ts';
 import { type JsonObject, jsonObject } from './json.ts';
 import { jmapLimits } from './limits.ts';
@@ -43,6 +45,24 @@ export const uploadChunk = b.struct({
 });
 export const downloadChunk = b.struct({ sizeBytes: b.varint, bytes: b.rest });
 
+const runRequest = v.object({
+  ...access.entries,
+  key: v.string(),
+  remoteAddress: v.string(),
+  using: v.array(v.string()),
+  calls: v.array(pendingCall),
+  /** The responses that `calls` refer to. */
+  earlier: v.array(invocation),
+  createdIds,
+  responseBytes: count,
+});
+const runResponse = v.object({
+  responses: v.array(invocation),
+  rest: v.array(pendingCall),
+  createdIds,
+  responseBytes: count,
+});
+
 const toCopy = { callers: ['access'], timeoutMs: jmapLimits.callTimeoutMs } as const;
 const toFrontEnd = { ...toCopy, callers: ['mailbox'] } as const;
 
@@ -55,26 +75,16 @@ export const copyMethods = {
     response: v.array(listedAccount),
   }),
   /** Runs consecutive calls of one account. `rest` starts with an implicit call in another account. */
-  run: defineMethod('jmap-run', {
+  run: defineMethod('jmap-run', { ...toCopy, request: runRequest, response: runResponse }),
+  /** `run` in the user's own account, unless her web session has changed. Problem('SessionUnchecked') */
+  runInSession: defineMethod('jmap-run-in-session', {
     ...toCopy,
-    request: v.object({
-      ...access.entries,
-      key: v.string(),
-      remoteAddress: v.string(),
-      using: v.array(v.string()),
-      calls: v.array(pendingCall),
-      /** The responses that `calls` refer to. */
-      earlier: v.array(invocation),
-      createdIds,
-      responseBytes: count,
-    }),
-    response: v.object({
-      responses: v.array(invocation),
-      rest: v.array(pendingCall),
-      createdIds,
-      responseBytes: count,
-    }),
+    level: neededLevel.jmapChecks,
+    request: v.object({ ...runRequest.entries, claim: sessionClaim }),
+    response: runResponse,
   }),
+  /** `MailStore.sharingLsn`. While it stays the same, so do the responses to `accounts`. */
+  sharingVersion: defineMethod('jmap-sharing-version', { ...toCopy, level: neededLevel.jmapChecks, response: count }),
   upload: defineMethod('jmap-upload', { ...toCopy, request: BYTES }),
   abortUpload: defineMethod('jmap-abort-upload', {
     ...toCopy,
@@ -128,6 +138,10 @@ export function guidOfAccount(accountId: string): string {
 
 export function accountNotFound(): Problem {
   return new Problem('AccountNotFound', 'Cannot open the account: it does not exist, or you have no access to it.');
+}
+
+export function sessionUnchecked(): Problem {
+  return new Problem('SessionUnchecked', 'Cannot run the calls: the web session needs a check of its own.');
 }
 
 export function jmapDisabled(): Problem {

@@ -1,16 +1,28 @@
 /** Splits a request into runs of consecutive calls for one account, and sends them to their copies in order. */
 import { isProblem } from '../../base/problem.ts';
+import type { SessionClaim } from '../../copy-api/accounts/sign-in-methods.ts';
 import { MethodError } from '../core/errors.ts';
 import { isObject } from '../core/json.ts';
-import { accountIdOf, copyMethods, type Invocation, type PendingCall, type Run } from '../core/protocol.ts';
+import {
+  accountIdOf,
+  copyMethods,
+  type Invocation,
+  type PendingCall,
+  type Run,
+  sessionUnchecked,
+} from '../core/protocol.ts';
 import { referencesIn, resolveReferences } from '../core/references.ts';
 import type { CopyClient } from './copy-client.ts';
 import type { JmapRequest } from './request.ts';
 
-/** `isRepeatable`: the client has given an idempotency key, so it can safely send the request again. */
-type Origin = Pick<Run, 'user' | 'key' | 'remoteAddress'> & { readonly isRepeatable: boolean };
+interface Origin extends Pick<Run, 'user' | 'key' | 'remoteAddress'> {
+  /** The client has given an idempotency key, so it can safely send the request again. */
+  readonly isRepeatable: boolean;
+  /** The first run must confirm it. If it cannot, no call has run: Problem('SessionUnchecked'). */
+  readonly claim?: SessionClaim | undefined;
+}
 
-export async function dispatch(copies: CopyClient, request: JmapRequest, { isRepeatable, ...origin }: Origin) {
+export async function dispatch(copies: CopyClient, request: JmapRequest, { isRepeatable, claim, ...origin }: Origin) {
   const pending = request.methodCalls.map((call, index): PendingCall => ({ call, step: String(index) }));
   const responses: Invocation[] = [];
   let progress: Pick<Run, 'createdIds' | 'responseBytes'> = {
@@ -19,6 +31,8 @@ export async function dispatch(copies: CopyClient, request: JmapRequest, { isRep
   };
   // The user's own copy also answers the calls that name no account.
   const accountOf = ({ call }: PendingCall): string => namedAccount(call, responses) ?? accountIdOf(origin.user);
+  if (claim && (pending[0] === undefined || accountOf(pending[0]) !== accountIdOf(origin.user)))
+    throw sessionUnchecked();
   for (let first = pending[0]; first !== undefined; first = pending[0]) {
     const accountId = accountOf(first);
     const end = pending.findIndex(
@@ -34,7 +48,7 @@ export async function dispatch(copies: CopyClient, request: JmapRequest, { isRep
       earlier: referencedBy(calls, responses),
     };
     try {
-      const { responses: added, rest, ...after } = await copies.call(run, copyMethods.run, run);
+      const { responses: added, rest, ...after } = await send(copies, run, responses.length === 0 ? claim : undefined);
       responses.push(...added);
       pending.unshift(...rest);
       progress = after;
@@ -56,6 +70,15 @@ export async function dispatch(copies: CopyClient, request: JmapRequest, { isRep
     methodResponses: responses,
     ...(request.createdIds && { createdIds: Object.fromEntries(progress.createdIds) }),
   };
+}
+
+async function send(copies: CopyClient, run: Run, claim: SessionClaim | undefined) {
+  if (claim === undefined) return await copies.call(run, copyMethods.run, run);
+  try {
+    return await copies.call(run, copyMethods.runInSession, { ...run, claim });
+  } catch (error) {
+    throw isProblem(error, 'UnknownMethod') || isProblem(error, 'AccountNotFound') ? sessionUnchecked() : error;
+  }
 }
 
 function namedAccount([name, args]: Invocation, responses: readonly Invocation[]): string | undefined {

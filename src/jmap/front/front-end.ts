@@ -1,9 +1,12 @@
 /** What a front end does for an authenticated JMAP user, without HTTP: session, API requests, blobs and push. */
+
 import { encode } from '../../base/binary.ts';
 import { sha256 } from '../../base/checksum.ts';
-import { messageOf } from '../../base/problem.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { KIB } from '../../base/units.ts';
+import type { Admission } from '../../base/wire/admission.ts';
+import type { SessionClaim } from '../../copy-api/accounts/sign-in-methods.ts';
 import { jmapLimits } from '../core/limits.ts';
 import { type Access, copyMethods, type JmapUser, readChunks, uploadChunk } from '../core/protocol.ts';
 import { CopyClient, type CopyClientOptions } from './copy-client.ts';
@@ -14,12 +17,15 @@ import { StateStream, type Subscriber } from './state-stream.ts';
 
 export interface JmapFrontEndOptions extends CopyClientOptions {
   readonly random: Random;
+  readonly admission: Admission;
 }
 
 interface Caller {
   readonly user: JmapUser;
   readonly remoteAddress: string;
   readonly idempotencyKey?: string | undefined;
+  /** A web session that has yet to be checked. `check` does that with a request of its own, or throws. */
+  readonly unchecked?: { readonly claim: SessionClaim; readonly check: () => Promise<JmapUser> } | undefined;
 }
 
 /** Its methods throw a RequestError, a Problem of core/protocol.ts, or a temporary Problem if no copy responds. */
@@ -37,14 +43,21 @@ export class JmapFrontEnd {
     this.sessions = new Sessions(this.#copies, options);
   }
 
-  async request({ user, remoteAddress, idempotencyKey }: Caller, body: Buffer) {
+  async request({ user, remoteAddress, idempotencyKey, unchecked }: Caller, body: Buffer) {
     const request = parseRequest(body);
     const isRepeatable = idempotencyKey !== undefined;
     const key = isRepeatable
       ? sha256(Buffer.from(JSON.stringify([user.guid, idempotencyKey])), body).toString('hex')
       : this.#newId();
     const { state: sessionState } = await this.sessions.cached(user);
-    return { ...(await dispatch(this.#copies, request, { user, remoteAddress, key, isRepeatable })), sessionState };
+    const origin = { user, remoteAddress, key, isRepeatable };
+    try {
+      return { ...(await dispatch(this.#copies, request, { ...origin, claim: unchecked?.claim })), sessionState };
+    } catch (error) {
+      if (unchecked === undefined || !isProblem(error, 'SessionUnchecked')) throw error;
+      // The key stays the same, because an attempt before a failover may have run.
+      return { ...(await dispatch(this.#copies, request, { ...origin, user: await unchecked.check() })), sessionState };
+    }
   }
 
   /** Holds about one chunk in memory. If `content` fails, what was stored is removed. */
@@ -77,6 +90,7 @@ export class JmapFrontEnd {
       copies: this.#pushCopies,
       sessions: this.sessions,
       clock: this.#options.clock,
+      admission: this.#options.admission,
       streamId: this.#newId(),
     };
     return new StateStream(parts, subscriber);

@@ -10,6 +10,7 @@ import { accountCapabilities, serverCapabilities } from '../core/capabilities.ts
 import { jmapLimits } from '../core/limits.ts';
 import { accountIdOf, copyMethods, type JmapUser, type ListedAccount } from '../core/protocol.ts';
 import type { CopyClient, CopyClientOptions } from './copy-client.ts';
+import { SharingVersions } from './sharing-versions.ts';
 
 type Session = ReturnType<typeof sessionOf>;
 
@@ -18,12 +19,17 @@ interface Loaded {
   readonly groups: readonly string[];
   readonly byStorageGroup: ReadonlyMap<CopyFinder, readonly ListedAccount[]>;
   readonly loadedMs: number;
+  /** When it was last found to be current. */
+  checkedMs: number;
+  /** The storage groups' versions of sharing from before the load. Undefined if one of them did not respond. */
+  readonly version: string | undefined;
 }
 
 export class Sessions {
   readonly #copies: CopyClient;
   readonly #options: CopyClientOptions;
   readonly #loading = new SingleFlight<string, Session>();
+  readonly #versions: SharingVersions;
   readonly #loaded = new BoundedMap<string, Loaded>(jmapLimits.cachedAccounts, {
     weightOf: ({ session }) => Object.keys(session.accounts).length,
   });
@@ -31,20 +37,26 @@ export class Sessions {
   constructor(copies: CopyClient, options: CopyClientOptions) {
     this.#copies = copies;
     this.#options = options;
+    this.#versions = new SharingVersions(copies, options);
   }
 
   /** The session resource without its URLs. */
   async current(user: JmapUser): Promise<Session> {
     const { finders, clock } = this.#options;
-    const groups = await this.#groupsOf(user);
+    let version = this.#versions.latest();
+    const onGap = (): void => {
+      version = undefined;
+    };
+    const groups = await this.#groupsOf(user, onGap);
     const [home, own] = await this.#copies.withCopy({ user, accountId: accountIdOf(user) }, async (rpc, finder) => {
       return [finder, await call(rpc, copyMethods.accounts, { user, groups, isHome: true })] as const;
     });
     const listOf = async (finder: CopyFinder) =>
-      [finder, finder === home ? own : await this.#listElsewhere(finder, user, groups)] as const;
+      [finder, finder === home ? own : await this.#listElsewhere(finder, user, groups, onGap)] as const;
     const byStorageGroup = new Map(await Promise.all(finders.map(listOf)));
     const session = sessionOf(user, [...byStorageGroup.values()].flat(), clock.wallMs());
-    this.#loaded.set(user.guid, { session, groups, byStorageGroup, loadedMs: clock.monotonicMs() });
+    const loadedMs = clock.monotonicMs();
+    this.#loaded.set(user.guid, { session, groups, byStorageGroup, loadedMs, checkedMs: loadedMs, version });
     return session;
   }
 
@@ -54,19 +66,27 @@ export class Sessions {
     const load = () => this.#loading.run(user.guid, () => this.current(user));
     const loaded = this.#loaded.get(user.guid);
     if (loaded === undefined) return await load();
-    if (clock.monotonicMs() - loaded.loadedMs >= maxAgeMs)
-      load().catch((error: unknown) =>
+    if (clock.monotonicMs() - loaded.checkedMs >= maxAgeMs)
+      this.#renew(loaded, load).catch((error: unknown) =>
         logger.warn({ user: user.address, reason: messageOf(error) }, 'cannot list JMAP accounts'),
       );
     return loaded.session;
+  }
+
+  async #renew(loaded: Loaded, load: () => Promise<unknown>): Promise<void> {
+    const nowMs = this.#options.clock.monotonicMs();
+    const mayStay = loaded.version !== undefined && nowMs - loaded.loadedMs < jmapLimits.unchangedAccountListMs;
+    if ((await this.#versions.current()) === loaded.version && mayStay) loaded.checkedMs = nowMs;
+    else await load();
   }
 
   /**
    * An offline storage group may hold a group that gives access to mailboxes elsewhere. So if the look-up is
    * incomplete, the user keeps the groups that were found last time.
    */
-  async #groupsOf({ guid }: JmapUser): Promise<string[]> {
+  async #groupsOf({ guid }: JmapUser, onGap: () => void): Promise<string[]> {
     const { paths, isComplete } = await membershipsOf(this.#options.finders, [guid]);
+    if (!isComplete) onGap();
     const earlier = isComplete ? [] : (this.#loaded.get(guid)?.groups ?? []);
     return [...new Set([...paths.keys(), ...earlier])];
   }
@@ -76,12 +96,14 @@ export class Sessions {
     finder: CopyFinder,
     user: JmapUser,
     groups: readonly string[],
+    onGap: () => void,
   ): Promise<readonly ListedAccount[]> {
     try {
       const rpc = await this.#copies.connection(finder, 0);
       return await call(rpc, copyMethods.accounts, { user, groups, isHome: false }, jmapLimits.listTimeoutMs);
     } catch (error) {
       if (!isProblem(error)) throw error;
+      onGap();
       return this.#loaded.get(user.guid)?.byStorageGroup.get(finder) ?? [];
     }
   }

@@ -3,14 +3,18 @@
  * waiting at its active copy. That request is retried like any other, so the stream outlasts failovers and moves.
  */
 
+import { onNextTick } from '../../base/async/ticks.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
 import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
+import { SECOND_MS } from '../../base/units.ts';
+import type { Admission } from '../../base/wire/admission.ts';
 import { call } from '../../base/wire/method.ts';
 import type { Rpc } from '../../base/wire/rpc.ts';
 import { jmapLimits } from '../core/limits.ts';
 import { accountIdOf, copyMethods, type JmapUser, STREAM_ENDED, type TypeStates } from '../core/protocol.ts';
+import { isPageType } from '../page-types.ts';
 import type { CopyClient } from './copy-client.ts';
 import { digestOf, type Sessions } from './sessions.ts';
 
@@ -29,6 +33,7 @@ interface StreamParts {
   readonly copies: CopyClient;
   readonly sessions: Sessions;
   readonly clock: Clock;
+  readonly admission: Admission;
   readonly streamId: string;
 }
 
@@ -66,7 +71,9 @@ export class StateStream {
   async #followAll({ accounts }: { readonly accounts: object }): Promise<void> {
     if (this.#phase === 'closed') return;
     const { clock, sessions } = this.#parts;
-    this.#cancelRefresh = clock.after(jmapLimits.accountListMs, () => {
+    // Streams share wake-ups, but do not all refresh in the same second.
+    const phaseMs = Number.parseInt(this.#parts.streamId.slice(0, 4), 16) * SECOND_MS;
+    this.#cancelRefresh = onNextTick(clock, { intervalMs: jmapLimits.accountListMs, phaseMs }, () => {
       sessions
         .cached(this.#subscriber.user, jmapLimits.idleAccountListMs)
         .then((session) => this.#followAll(session))
@@ -77,8 +84,10 @@ export class StateStream {
   }
 
   async #follow(accountId: string, onResponse: () => void): Promise<void> {
+    const { clock } = this.#parts;
     this.#states.set(accountId, null);
     while (this.#phase !== 'closed') {
+      const [startMs, before] = [clock.monotonicMs(), this.#waitingAt.get(accountId)];
       try {
         await this.#awaitChange(accountId);
       } catch (error) {
@@ -88,7 +97,8 @@ export class StateStream {
       }
       onResponse();
       if (!this.#states.has(accountId)) return;
-      await sleep(this.#parts.clock, jmapLimits.pushPauseMs);
+      const pauseMs = startMs + jmapLimits.pushPauseMs - clock.monotonicMs();
+      if (pauseMs > 0 && this.#waitingAt.get(accountId) === before) await sleep(clock, pauseMs);
     }
   }
 
@@ -96,12 +106,23 @@ export class StateStream {
     const { user, types } = this.#subscriber;
     const known = this.#states.get(accountId) ?? null;
     const request = { user, accountId, types, known, streamId: this.#parts.streamId };
-    const states = await this.#parts.copies.withCopy(request, async (rpc): Promise<TypeStates> => {
+    const states = await this.#parts.copies.withCopy(request, async (rpc, { storageGroup }): Promise<TypeStates> => {
+      // A copy computes the states for a stream's first request, and responds at once.
+      const isFirst = this.#waitingAt.get(accountId) !== rpc;
+      const freePlace = isFirst ? await this.#parts.admission.session(storageGroup, accountId) : undefined;
       this.#waitingAt.set(accountId, rpc);
-      return this.#phase === 'closed' ? {} : await call(rpc, copyMethods.states, request);
+      try {
+        return this.#phase === 'closed' ? {} : await call(rpc, copyMethods.states, request);
+      } finally {
+        freePlace?.();
+      }
     });
     this.#states.set(accountId, states);
-    const changed = Object.entries(states).filter(([type, state]) => known?.[type] !== state);
+    // After a failover to the last release, the webmail must learn that its own types are no longer pushed.
+    const gone = Object.keys(known ?? {}).filter((type) => isPageType(type) && !(type in states));
+    const changed = [...Object.entries(states), ...gone.map((type) => [type, ''] as const)].filter(
+      ([type, state]) => known?.[type] !== state,
+    );
     if (changed.length > 0) this.#report({ [accountId]: Object.fromEntries(changed) });
   }
 

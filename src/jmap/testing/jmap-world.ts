@@ -9,6 +9,7 @@ import { SeededRandom } from '../../base/random.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
 import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
+import { Admission } from '../../base/wire/admission.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
 import type { CopyServiceOptions } from '../../mailbox/copy-service.ts';
@@ -130,6 +131,7 @@ export class JmapWorld {
       finders: this.finders,
       network: network.host('access'),
       clock: stallProofClock,
+      admission: new Admission(stallProofClock),
       random,
       logger,
     };

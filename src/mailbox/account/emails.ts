@@ -2,7 +2,7 @@
 import { isMailFolder } from '../../mail/collection-names.ts';
 import { EmailView } from '../../store/emails/email-view.ts';
 import type { Extent } from '../../store/emails/emails.ts';
-import type { Folder } from '../../store/mail-types.ts';
+import type { Folder, FolderEvent } from '../../store/mail-types.ts';
 import { hasAll } from '../../store/sharing/rights.ts';
 import type { Account } from './account.ts';
 
@@ -26,11 +26,11 @@ export function readableFolders(account: Account, mailboxId: number): Folder[] {
 
 /**
  * Calls `onChange` when a state may have changed. It runs inside the change and before the commit, so it must only
- * schedule work. The result unsubscribes.
+ * schedule work. It gets an event if a folder has caused the change. The result unsubscribes.
  */
-export function watchEmails(account: Account, mailboxId: number, onChange: () => void): () => void {
+export function watchEmails(account: Account, mailboxId: number, onChange: (event?: FolderEvent) => void): () => void {
   const { store } = account;
-  const stops = [...new Set([mailboxId, account.mailboxId])].map((id) => store.listenToOutline(id, onChange));
+  const stops = [...new Set([mailboxId, account.mailboxId])].map((id) => store.listenToOutline(id, () => onChange()));
   stops.push(store.listenToFolders(mailboxId, onChange), store.emailIndex.listenToBuilds(mailboxId, onChange));
   return () => {
     for (const stop of stops) stop();

@@ -3,6 +3,7 @@
 import { orUndefinedOnProblem } from '../../admin/each-storage-group.ts';
 import { recentLoginsMethod } from '../../admin/recipients/sign-in/login-methods.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Admission } from '../../base/wire/admission.ts';
 import type { Network } from '../../base/wire/network.ts';
 import type { KnownGroups } from '../../directory/known-groups.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
@@ -24,6 +25,7 @@ import { countLogin, type LoginCounts } from './counted-logins.ts';
 interface HostParts extends LoginCounts {
   readonly config: HostConfig;
   readonly copies: Network;
+  readonly admission: Admission;
   readonly groups: KnownGroups;
   readonly logger: Logger;
 }
@@ -52,7 +54,7 @@ export function selfServiceParts(
       return Promise.all(hosts.map(({ name }) => orUndefinedOnProblem(links.ask(name, recentLoginsMethod, account))));
     },
     settings: localSettings(hostFiles.selfService(dataFolder), defaultSelfServiceSettings, machineClock),
-    jmap: { network: parts.copies, traffic: parts.traffic.jmap },
+    jmap: { network: parts.copies, admission: parts.admission, traffic: parts.traffic.jmap },
     davRequests: parts.traffic.davRequests,
     files: readPage(selfServicePage.name),
     ...machine,

@@ -2,9 +2,11 @@
  * JMAP clients on the real front end, and the checker of what they see (M13, M14). One writes to a mailbox of its own.
  * Followers cache that mailbox and the one that deliveries and IMAP change.
  */
+
 import { present } from '../../base/assert.ts';
 import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { Admission } from '../../base/wire/admission.ts';
 import { call } from '../../base/wire/method.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import { CORE, MAIL } from '../../jmap/core/method.ts';
@@ -56,10 +58,12 @@ export class JmapClients implements Checker {
     this.#cluster = cluster;
     this.#slowness = slowness;
     this.#random = new SeededRandom(cluster.seed ^ 0x8621);
+    const clock = trueClock(cluster.time, process);
     this.#front = new JmapFrontEnd({
       finders: [cluster.client.finder],
       network: cluster.network.of(CLIENTS, process),
-      clock: trueClock(cluster.time, process),
+      clock,
+      admission: new Admission(clock),
       random: this.#random,
       logger: cluster.story.logger('jmap'),
     });

@@ -11,7 +11,22 @@ import { isRecentMark } from './recent-marks.ts';
 
 export type FolderListener = (event: FolderEvent) => void;
 
+/** The facts that can change which mailboxes a user may open, or their names. */
+const SHARING_FACTS = new Set<Fact['type']>([
+  'MailboxNamed',
+  'MailboxRemoved',
+  'MailboxTypeSet',
+  'SettingsSet',
+  'FullAccessSet',
+  'TakersSet',
+  'RightsSet',
+  'RightsGranted',
+  'FoldersDeleted',
+]);
+
 export class Listeners {
+  /** See `MailStore.sharingLsn`. */
+  sharingLsn: number;
   readonly #byFolder = new Map<number, Set<FolderListener>>();
   readonly #byMailbox = new Map<number, Set<(lsn: number) => void>>();
   readonly #forNewFolders = new Map<number, Set<(folder: { id: number }) => void>>();
@@ -19,7 +34,8 @@ export class Listeners {
   readonly #first: FolderListener;
 
   /** `first` receives the events of every folder, before the other listeners. */
-  constructor(logger: Logger, first: FolderListener) {
+  constructor(logger: Logger, appliedLsn: number, first: FolderListener) {
+    this.sharingLsn = appliedLsn;
     this.#logger = logger;
     this.#first = first;
   }
@@ -44,6 +60,7 @@ export class Listeners {
 
   /** `lsn` belongs to the first of the facts. */
   notifyOutlines(facts: readonly Fact[], lsn: number): void {
+    if (facts.some(({ type }) => SHARING_FACTS.has(type))) this.sharingLsn = lsn;
     if (this.#byMailbox.size + this.#forNewFolders.size === 0) return;
     for (const fact of facts) {
       if (fact.type === 'FoldersCreated')
@@ -84,6 +101,8 @@ function outlineChangedBy(fact: Fact): number | undefined {
     case 'SubscriptionSet':
     case 'SpecialUseSet':
     case 'SendingRowsSet':
+    case 'ScriptsChanged':
+    case 'SettingsSet':
     case 'MailboxRemoved':
       return fact.mailboxId;
     case 'AnnotationsSet':

@@ -1,7 +1,9 @@
 /** The real JMAP service in both storage groups, and a front end on a host without a hub. */
+
 import { present } from '../../../src/base/assert.ts';
 import { silentLogger as logger } from '../../../src/base/logger.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
+import { Admission } from '../../../src/base/wire/admission.ts';
 import type { Network } from '../../../src/base/wire/network.ts';
 import { copyEndpoint } from '../../../src/copy-api/copy-protocol.ts';
 import { serverCapabilities } from '../../../src/jmap/core/capabilities.ts';
@@ -41,7 +43,12 @@ export class JmapAccess {
       return present(group, 'The endpoint is a copy').copies.network.host(ACCESS).connect(endpoint, timeoutMs);
     };
     this.#world = world;
-    this.#front = new JmapFrontEnd({ ...ports, finders, network: { connect } as Network });
+    this.#front = new JmapFrontEnd({
+      ...ports,
+      finders,
+      admission: new Admission(ports.clock),
+      network: { connect } as Network,
+    });
   }
 
   userAt(address: string): JmapUser {

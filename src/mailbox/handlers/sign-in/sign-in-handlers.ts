@@ -1,7 +1,12 @@
 /** Handles the requests about web sessions, second factors and the OpenID provider (sign-in-methods.ts). */
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { handler, type RequestOf, type ResponseOf } from '../../../base/wire/method.ts';
-import { signInMethods as methods, type OpenIdProvider } from '../../../copy-api/accounts/sign-in-methods.ts';
+import {
+  signInMethods as methods,
+  type OpenIdProvider,
+  type SessionClaim,
+  sessionDigest,
+} from '../../../copy-api/accounts/sign-in-methods.ts';
 import { isSamePassword } from '../../../directory/login/imported-credential.ts';
 import { loadStepFinder } from '../../../directory/sign-in/totp.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
@@ -136,6 +141,11 @@ export const signInHandlers: readonly CopyHandler[] = [
     return store.outbox.settings.set(PROVIDER_SETTING, value);
   }),
 ];
+
+export function isClaimValid(store: CopyStore, guid: string, { hash, digest }: SessionClaim): boolean {
+  const account = accountOf(store, { guid, hash });
+  return typeof account === 'object' && account?.session !== undefined && sessionDigest(account) === digest;
+}
 
 function accountOf(
   store: CopyStore,

@@ -1,16 +1,15 @@
 /** One authenticated JMAP request, as its handler gets it. */
 import type { FastifyRequest } from 'fastify';
-import type { Clock } from '../../../base/clock.ts';
 import { Problem } from '../../../base/problem.ts';
 import { coreLimits } from '../../../jmap/core/limits.ts';
 import type { JmapFrontEnd } from '../../../jmap/front/front-end.ts';
 import { limitExceeded } from '../../../jmap/front/request.ts';
+import type { EventWriters } from './event-writers.ts';
 import { boundedBody, type UserRequest } from './user-requests.ts';
 
 export interface Exchange extends UserRequest {
   readonly front: JmapFrontEnd;
-  readonly clock: Clock;
-  readonly isEnabled: () => boolean;
+  readonly writers: EventWriters;
 }
 
 /** A variable of the URL's path or query. It is empty if absent. Problem('RequestInvalid') */

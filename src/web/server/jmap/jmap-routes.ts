@@ -7,6 +7,7 @@ import { JmapFrontEnd, type JmapFrontEndOptions } from '../../../jmap/front/fron
 import { RequestError } from '../../../jmap/front/request.ts';
 import { download, upload } from './blob-routes.ts';
 import { streamEvents } from './event-source.ts';
+import { EventWriters } from './event-writers.ts';
 import { bodyOf, type Exchange, invalidVariable } from './exchange.ts';
 import { httpLimits, type RequestKind } from './limits.ts';
 import { problemDetails } from './problem-details.ts';
@@ -50,6 +51,7 @@ const refusals = {
 export function addJmapRoutes(app: FastifyInstance, options: JmapRouteOptions): void {
   const { clock, isEnabled, traffic } = options;
   const front = new JmapFrontEnd(options);
+  const writers = new EventWriters(clock, isEnabled);
   const slots = new RequestSlots();
   const protocol = { ...options, ...refusals, name: 'JMAP', counts: traffic.requests, slots };
   traffic.streams = () => slots.count('events');
@@ -61,7 +63,7 @@ export function addJmapRoutes(app: FastifyInstance, options: JmapRouteOptions): 
     for (const [kind, method, url, handle] of routes) {
       const handler = userRoute(protocol, kind, async (incoming) => {
         if (kind === 'upload') allowSlowUpload(incoming.request.raw);
-        const response = await handle({ ...incoming, front, clock, isEnabled });
+        const response = await handle({ ...incoming, front, writers });
         if (response !== undefined) void incoming.reply.send(response);
       });
       scope.route({ method, url, exposeHeadRoute: kind === 'session', handler });
@@ -81,7 +83,7 @@ async function sessionResource({ request, user, front }: Exchange): Promise<obje
   };
 }
 
-async function apiRequest({ request, user, front }: Exchange): Promise<object> {
+async function apiRequest({ request, user, unchecked, front }: Exchange): Promise<object> {
   if (!/^application\/json\s*(;|$)/i.test(request.headers['content-type'] ?? ''))
     throw new RequestError('notJSON', 'Cannot read the request: its Content-Type is not application/json.');
   const idempotencyKey = request.headers['idempotency-key']?.toString();
@@ -89,7 +91,7 @@ async function apiRequest({ request, user, front }: Exchange): Promise<object> {
     throw invalidVariable('Idempotency-Key', `1 to ${httpLimits.idempotencyKeyCharacters} characters long`);
   const body = new ByteWriter();
   for await (const piece of bodyOf(request, 'maxSizeRequest')) body.raw(piece);
-  return await front.request({ user, remoteAddress: request.ip, idempotencyKey }, body.finish());
+  return await front.request({ user, remoteAddress: request.ip, idempotencyKey, unchecked }, body.finish());
 }
 
 /** A Basic challenge would make the browser open its password dialog over the webmail. */

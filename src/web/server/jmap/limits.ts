@@ -13,20 +13,23 @@ export const httpLimits = {
   unreadEventBytes: 256 * KIB,
 };
 
-/** Concurrent requests of each kind, and how long a connection may be silent during one. */
+/**
+ * Concurrent requests of each kind, and how long a connection may be silent during one. The totals admit 10,000 users
+ * whose tabs all make a request at once, as after a failover.
+ */
 export const requestKinds = {
-  session: { perUser: 16, total: 1_000, silenceMs: MINUTE_MS },
-  api: { perUser: coreLimits.maxConcurrentRequests, total: 1_000, silenceMs: jmapLimits.callTimeoutMs + MINUTE_MS },
+  session: { perUser: 16, total: 20_000, silenceMs: MINUTE_MS },
+  api: { perUser: coreLimits.maxConcurrentRequests, total: 20_000, silenceMs: jmapLimits.callTimeoutMs + MINUTE_MS },
   upload: { perUser: coreLimits.maxConcurrentUpload, total: 128, silenceMs: MINUTE_MS },
   download: { perUser: 16, total: 256, silenceMs: MINUTE_MS },
   /** Calendar and contact files (dav/transfer-routes.ts). An import holds its file in memory. */
   import: { perUser: 1, total: 8, silenceMs: MINUTE_MS },
   export: { perUser: 4, total: 64, silenceMs: 2 * MINUTE_MS },
   /** CalDAV and CardDAV. */
-  dav: { perUser: 32, total: 512, silenceMs: 2 * MINUTE_MS },
+  dav: { perUser: 32, total: 2_000, silenceMs: 2 * MINUTE_MS },
   /** Published calendars. A subscriber has no login, so her IP address counts as the user. */
   published: { perUser: 32, total: 256, silenceMs: 2 * MINUTE_MS },
-  events: { perUser: 32, total: 5_000, silenceMs: MINUTE_MS },
+  events: { perUser: 32, total: 30_000, silenceMs: MINUTE_MS },
 };
 
 export type RequestKind = keyof typeof requestKinds;

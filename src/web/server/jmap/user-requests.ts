@@ -1,9 +1,11 @@
 /** What JMAP, CalDAV and CardDAV do with every request: it is authenticated and counted before its body is read. */
 import { once } from 'node:events';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { AssertionError } from '../../../base/assert.ts';
 import type { Cancel } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
-import { errorCode, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
+import { errorCode, isProblem, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
+import type { SessionClaim } from '../../../copy-api/accounts/sign-in-methods.ts';
 import { type RequestKind, requestKinds } from './limits.ts';
 import type { RequestSlots } from './request-slots.ts';
 
@@ -18,6 +20,8 @@ export interface UserRequest {
   readonly watch: (end: () => void) => Cancel;
   /** Resolves when the response has been sent, or the client has left. */
   readonly closed: Promise<unknown>;
+  /** Only in JMAP's API requests: the handler must have this web session confirmed before it does anything. */
+  readonly unchecked?: { readonly claim: SessionClaim; readonly check: () => Promise<UserRequest['user']> } | undefined;
 }
 
 type Login =
@@ -27,6 +31,10 @@ type Login =
 export interface ProtocolOptions {
   readonly isEnabled: () => boolean;
   readonly authenticate: (request: FastifyRequest) => Promise<Login>;
+  /** Returns the user of a web session that this front end has checked before. */
+  readonly recall?: (
+    request: FastifyRequest,
+  ) => Promise<{ user: UserRequest['user']; claim: SessionClaim } | undefined>;
   readonly logger: Logger;
 }
 
@@ -55,13 +63,17 @@ export function userRoute(protocol: HttpProtocol, kind: RequestKind, handle: Han
   const respond = async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
     // A pipelined response has no socket before its turn, and no `close` event if the client leaves until then.
     if (reply.raw.socket === null) await once(reply.raw, 'socket');
-    const { guid, address, watch } = await logIn(protocol, request);
+    const login = await identify(protocol, kind, request);
     // A handler would wait forever for the `close` event of a client that has left.
     if (request.raw.socket.destroyed) return void reply.hijack();
     reply.raw.setTimeout(requestKinds[kind].silenceMs, () => reply.raw.destroy());
     const closed = new Promise((resolve) => reply.raw.once('close', resolve));
-    await protocol.slots.run(kind, guid, async () => {
-      await handle({ request, reply, user: { guid, address }, watch, closed });
+    await protocol.slots.run(kind, login.user.guid, async () => {
+      await handle({ ...login, request, reply, closed }).catch(async (error: unknown) => {
+        // A session that has ended gets a 401, whatever else is wrong with the request.
+        if (!isProblem(error) || !(error.temporary || error.code === 'Unauthorized')) await login.unchecked?.check();
+        throw error;
+      });
       protocol.counts.answered += 1;
       // An unread response takes memory, so it keeps its slot.
       await closed;
@@ -69,6 +81,27 @@ export function userRoute(protocol: HttpProtocol, kind: RequestKind, handle: Han
   };
   return (request: FastifyRequest, reply: FastifyReply) =>
     respond(request, reply).catch((error: unknown) => refuse(error, request, reply, protocol));
+}
+
+async function identify(
+  protocol: HttpProtocol,
+  kind: RequestKind,
+  request: FastifyRequest,
+): Promise<Pick<UserRequest, 'user' | 'watch' | 'unchecked'>> {
+  const recalled = kind === 'api' && protocol.isEnabled() ? await protocol.recall?.(request) : undefined;
+  const checked = async () => {
+    const { guid, address, watch } = await logIn(protocol, request);
+    return { user: { guid, address }, watch };
+  };
+  if (recalled === undefined) return await checked();
+  const watch = (): never => {
+    throw new AssertionError('An API request watches no login');
+  };
+  return {
+    user: recalled.user,
+    watch,
+    unchecked: { claim: recalled.claim, check: async () => (await checked()).user },
+  };
 }
 
 async function logIn({ name, isEnabled, authenticate, disabled }: HttpProtocol, request: FastifyRequest) {

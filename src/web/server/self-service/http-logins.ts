@@ -53,6 +53,16 @@ export function httpLogins(options: UserLoginsOptions, sessions: WebSessions): A
     });
 }
 
+/** For a request that can carry the session's check to the copy. Undefined: `httpLogins` must decide. */
+export async function recalledLogin(sessions: WebSessions, token: string, remoteAddress: string) {
+  const recalled = await sessions.recall(token, remoteAddress).catch((error: unknown) => {
+    if (!isProblem(error)) throw error;
+  });
+  if (!recalled || recalled.account.disabledProtocols?.includes('JMAP')) return undefined;
+  const { guid, address } = recalled.account;
+  return { user: { guid, address }, claim: recalled.claim };
+}
+
 function bySession(session: StoredSession | undefined, protocol: LoginProtocol): HttpLogin {
   if (session === undefined) return { outcome: 'wrong' };
   const { guid, address, mailboxId, finder, disabledProtocols } = session.account;

@@ -5,7 +5,7 @@ export const selfServiceLimits = {
    * To the port, which also serves JMAP and DAV. After a failover every webmail tab reconnects at once, and none can
    * be authenticated before its storage group is active again. A whole office may share one address.
    */
-  connections: { total: 10_000, unauthenticated: 5_000, unauthenticatedPerAddress: 1_000 },
+  connections: { total: 60_000, unauthenticated: 20_000, unauthenticatedPerAddress: 10_000 },
   /** Per mailbox and front end. */
   requestsAtOnce: 8,
   /** Applies after the login. All rules of a user are saved in one request. */
@@ -26,7 +26,7 @@ export const selfServiceLimits = {
   /** An HTTP client sends its password with each request. That counts as one login in this time. */
   httpLoginMs: MINUTE_MS,
   /** The HTTP clients whose last counted login is remembered. */
-  httpClients: 10_000,
+  httpClients: 40_000,
   /** Requests to the OpenID provider, how long its metadata is cached, and the logins that wait for it. */
   providerRequest: { timeoutMs: 8_000, maxResponseBytes: 512 * KIB },
   providerMetadataMs: 10 * MINUTE_MS,

@@ -32,7 +32,7 @@ import { placeOf } from '../session-routes.ts';
 import type { ActionParts, Visit } from './action.ts';
 import { actions, entrances } from './actions.ts';
 import { davUser } from './calendar/dav-user.ts';
-import { httpLogins } from './http-logins.ts';
+import { httpLogins, recalledLogin } from './http-logins.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import { OpenIdClient, type OpenIdOptions } from './openid-client.ts';
 import { type SessionUser, sessionUserOf } from './session-user.ts';
@@ -44,7 +44,7 @@ export interface SelfServiceOptions
     AddressListOptions,
     Omit<ActionParts, 'logins' | 'webSessions' | 'openId' | 'dav' | 'addressList'> {
   readonly files: PageFiles | undefined;
-  readonly jmap: Pick<JmapRouteOptions, 'network' | 'traffic'>;
+  readonly jmap: Pick<JmapRouteOptions, 'network' | 'admission' | 'traffic'>;
   readonly davRequests: RequestCounts;
   readonly clock: Clock;
   readonly random: Random;
@@ -107,6 +107,11 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
     ...options.jmap,
     isEnabled: () => options.settings().isJmapEnabled,
     authenticate: loginsBy('JMAP'),
+    recall: async (request) => {
+      const login = await recalledLogin(sessions, bearerTokenOf(request), request.ip);
+      if (login !== undefined) bounds.trusted(connectionKey(request.raw.socket));
+      return login;
+    },
   });
   addDavRoutes(app, {
     ...parts,

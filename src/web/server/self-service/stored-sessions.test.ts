@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TOTP } from 'otpauth';
+import { Rpc } from '../../../base/wire/rpc.ts';
 import { PasswordCheck } from '../../../directory/login/password-check.ts';
 import { PASSWORD } from '../../../directory/testing/login-world.ts';
 import { signInLimits } from '../../../store/sign-in/limits.ts';
@@ -63,6 +64,7 @@ test('web sessions: each way to end one: every front end refuses it, and its eve
   const world = await pageWorld();
   const { ask, enter, isOpen, first, anna, accountPolicy } = world;
   const { store } = first;
+  world.pageSettings.isJmapEnabled = true;
   const [other, bos] = [world.newFrontEnd(), await enter(BO)];
   const endings: Record<string, (session: string) => Promise<unknown>> = {
     logout: (session) => other.ask(session, 'log-out'),
@@ -87,17 +89,45 @@ test('web sessions: each way to end one: every front end refuses it, and its eve
     const session = await enter(ANNA);
     const hasEnded = await watched(world, `Bearer ${session}`);
     assert.equal(await hasEnded(), false, name);
+    const fronts = [world.newFrontEnd(), world.newFrontEnd(), world.newFrontEnd(), world.newFrontEnd()];
+    for (const { jmap } of fronts) assert.equal(await jmap(session), 200, name);
     await end(session);
+    const calls = [undefined, [['Mailbox/get', { accountId: `A${world.bo.guid}` }, '0']], [], 'malformed'];
+    for (const [index, { jmap }] of fronts.entries()) assert.equal(await jmap(session, calls[index]), 401, name);
     assert.deepEqual([(await world.post(session, 'mailbox')).statusCode, await hasEnded()], [401, true], name);
   }
-  assert.ok(await isOpen(bos));
+  assert.equal(await world.jmap(bos), 200);
   accountPolicy.pageGeneration += 1;
+  assert.equal(await world.jmap(bos), 401);
   assert.equal(await isOpen(bos), false, 'the page was turned off');
   const last = await enter(BO);
   first.clock.nowMs += signInLimits.sessionMs - 60_000;
   assert.ok(await isOpen(last));
   first.clock.nowMs += 60_000;
-  assert.equal(await isOpen(last), false);
+  assert.deepEqual([await world.jmap(last), await isOpen(last)], [401, false]);
+});
+
+test('web sessions: JMAP requests: carry their check, unless the account has changed or the copy is older', async (t) => {
+  const { enter, jmap, pageSettings, first, anna } = await pageWorld();
+  pageSettings.isJmapEnabled = true;
+  const session = await enter(ANNA);
+  await jmap(session);
+  const { ask } = Rpc.prototype;
+  const [asked, unknown] = [[] as string[], new Set<string>()];
+  t.mock.method(Rpc.prototype, 'ask', function (this: Rpc, ...[method, ...rest]: Parameters<Rpc['ask']>) {
+    if (/^(jmap-run|sign-in)/.test(method)) asked.push(method);
+    return ask.call(this, unknown.has(method) ? 'unknown' : method, ...rest);
+  });
+  const outcome = async () => [await jmap(session), ...asked.splice(0)];
+  const separately = [200, 'jmap-run-in-session', 'sign-in-account', 'jmap-run'];
+  assert.deepEqual(await outcome(), [200, 'jmap-run-in-session']);
+  await first.store.recipients.change(anna.id, { settings: { isImapEnabled: false } });
+  assert.deepEqual([await outcome(), await outcome()], [separately, [200, 'jmap-run-in-session']]);
+  unknown.add('jmap-run-in-session');
+  assert.deepEqual(await outcome(), separately);
+  unknown.clear();
+  await first.store.recipients.change(anna.id, { settings: { isJmapEnabled: false } });
+  assert.equal(await jmap(session), 403);
 });
 
 test('web sessions: a directory user: the session ends for good with the entry, and the log has no password', async () => {

@@ -2,12 +2,17 @@
 
 import assert from 'node:assert/strict';
 import type { LastLogin } from '../../../../admin/recipients/sign-in/login-methods.ts';
+import { present } from '../../../../base/assert.ts';
 import { silentLogger } from '../../../../base/logger.ts';
 import { SeededRandom } from '../../../../base/random.ts';
-import { MemoryNetwork } from '../../../../base/testing/memory-network.ts';
+import { Admission } from '../../../../base/wire/admission.ts';
 import { loginCredential } from '../../../../directory/login/login-credential.ts';
 import { WebSessions } from '../../../../directory/sign-in/web-sessions.ts';
 import { loginWorld, makeUser, PASSWORD } from '../../../../directory/testing/login-world.ts';
+import { CORE } from '../../../../jmap/core/method.ts';
+import { JmapService } from '../../../../jmap/jmap-service.ts';
+import { SessionScheduler } from '../../../../mailbox/account/session-scheduler.ts';
+import { searchHere } from '../../../../mailbox/testing/search-here.ts';
 import { defaultInternetSettings } from '../../../../settings/internet-settings.ts';
 import { SecurityKeys } from '../../security-keys.ts';
 import type { ActionName, InputOf, OutputOf } from '../actions.ts';
@@ -22,6 +27,12 @@ export async function pageWorld(webRequest: SelfServiceOptions['webRequest'] = (
   const { clock, authenticator, groups, done, accountPolicy } = world;
   const [anna, bo] = [await makeUser(world.first.store, ANNA), await makeUser(world.first.store, BO)];
   const random = new SeededRandom(3);
+  const turns = new SessionScheduler({ clock, sliceMs: 5, yieldTurn: async () => undefined });
+  for (const { copies, world } of groups) {
+    const service = new JmapService({ clock, random, logger: silentLogger, turns, searchReader: searchHere });
+    service.serve(world.store);
+    copies.onOther = (_hello, channel) => service.join(channel);
+  }
   const logged: { event: string; fields: object }[] = [];
   const hostLogins: (readonly LastLogin[] | undefined)[] = [];
   const acceptedDomains = () => ['example.test'];
@@ -48,7 +59,8 @@ export async function pageWorld(webRequest: SelfServiceOptions['webRequest'] = (
     recentLogins: async () => hostLogins,
     site,
     jmap: {
-      network: new MemoryNetwork().host('access'),
+      admission: new Admission(clock),
+      network: present(groups[0], 'There are two groups').copies.network.host('access'),
       traffic: { requests: { answered: 0, refused: 0, failed: 0 }, streams: () => 0 },
     },
     davRequests: { answered: 0, refused: 0, failed: 0 },
@@ -79,5 +91,13 @@ function frontEnd(options: SelfServiceOptions, done: <T>(work: Promise<T>) => Pr
   };
   const enter = async (name: string, password = PASSWORD) => (await ask('', 'log-in', { name, password })).session;
   const isOpen = async (session: string) => (await post(session, 'mailbox')).statusCode === 200;
-  return { app, http, post, ask, enter, isOpen };
+  /** The status of a JMAP request with these calls. */
+  const jmap = async (session: string, methodCalls: unknown = [['Core/echo', {}, '0']]) => {
+    const [headers, payload] = [
+      { host: HOST, authorization: `Bearer ${session}` },
+      { using: [CORE], methodCalls },
+    ];
+    return (await done(app.inject({ method: 'POST', url: '/jmap/api', payload, headers }))).statusCode;
+  };
+  return { app, http, jmap, post, ask, enter, isOpen };
 }
