@@ -11,6 +11,8 @@ const MAX_EVENT_CHARACTERS = 128 * 1024 * 1024;
 export class EventTooLong extends Error {}
 
 export class EventReader {
+  /** The id of the latest event that had one. */
+  lastId: string | undefined;
   /** The chunks of the unfinished event. They are joined once, when it ends. */
   #parts: string[] = [];
   #characters = 0;
@@ -28,6 +30,7 @@ export class EventReader {
     const rest = blocks.pop() ?? '';
     this.#parts = [rest];
     this.#characters = rest.length;
+    for (const block of blocks) this.lastId = /^id: ?(.*)$/m.exec(block)?.[1] ?? this.lastId;
     return blocks.flatMap(eventOf);
   }
 }

@@ -10,12 +10,26 @@ export const limits = {
   /** The pause before an account that stayed unreachable is tried again. */
   resyncMs: 30_000,
   firstRetryMs: 250,
+  /** The longest pause after an attempt that has reached no server, during the first `quickRetriesMs`. */
+  quickRetryMs: 450,
+  quickRetriesMs: 10_000,
   longestRetryMs: 4_000,
+  /** The idle connections that a browser keeps to a host besides the event stream, and for how long they stay open. */
+  pooledConnections: 5,
+  pooledMs: 12_000,
   /** RFC 8620 suggests that servers allow at least four. */
   concurrentRequests: 4,
   /** Shared accounts may be in a storage group that is down. Their requests must not block the user's own. */
   concurrentSharedRequests: 2,
-  pingSeconds: 30,
+  /** The event stream's pings, and the silence after which its connection may be dead. */
+  stream: { visible: { pingSeconds: 3, silenceMs: 5_000 }, hidden: { pingSeconds: 25, silenceMs: 40_000 } },
+  /** A tab that has been hidden for this long changes to the stream for hidden tabs. */
+  hiddenMs: 30_000,
+  /** The first pause before another attempt joins a silent stream, and the most attempts with that stream. */
+  furtherAttemptMs: 2_000,
+  streamAttempts: 5,
+  /** After a stream that was refused or has ended sooner, the next one waits for `longestRetryMs`. */
+  briefStreamMs: 2_000,
   /** Per account. */
   cachedEmails: 10_000,
   /** The most recent threads stay cached whatever their size, because they may be on the screen. */
@@ -40,7 +54,7 @@ export const limits = {
   /** More messages at once get one notification. An older message is being imported, and gets none. */
   notifiedEmails: 3,
   newMailMs: 60 * 60_000,
-  /** How often a visible page asks whether another device has changed labels, automatic replies or the forwarding. */
+  /** How often labels, settings and reminders are loaded after a failure, or if the server does not push them. */
   settingsPollMs: 120_000,
   /** Leaving the page needs a confirmation once a change has been unsaved for this long. */
   unsavedWarningMs: 1_000,
@@ -56,6 +70,7 @@ export const limits = {
   importMs: 30 * 60_000,
   /** How long the browser has to start saving a file. */
   saveMs: 60_000,
+  clockTickMs: 15_000,
   toasts: 3,
   toastMs: 8_000,
 } as const;

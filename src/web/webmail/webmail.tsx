@@ -12,7 +12,7 @@ import { Reminders } from './calendar/reminders.tsx';
 import { followChanges } from './client/accounts.ts';
 import { currentSession, loadSession } from './client/jmap.ts';
 import { useObserved } from './client/observable.ts';
-import { delayedRequests, isSignedIn } from './client/transport.ts';
+import { connection, isSignedIn } from './client/transport.ts';
 import { Composers } from './compose/composer.tsx';
 import { IdentitiesView } from './compose/identities-view.tsx';
 import { ContactsView } from './contacts/contacts-view.tsx';
@@ -74,7 +74,7 @@ function Page({ mailbox, isCurrent }: { mailbox: Mailbox; isCurrent: boolean }) 
 }
 
 function Activity() {
-  const delays = [...useObserved(delayedRequests).value.values()];
+  const delays = [...useObserved(connection.delayed).value.values()];
   const work = useObserved(progress).value;
   const text = delays.includes('retrying') ? t.reconnecting : work || (delays.length > 0 && t.waiting);
   return (

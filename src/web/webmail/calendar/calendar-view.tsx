@@ -1,4 +1,5 @@
 /** The calendar: its sidebar, its toolbar and the view that the URL selects. */
+
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { t } from '../../parts/texts/calendar.ts';
 import { t as common } from '../../parts/texts/common.ts';
@@ -14,10 +15,11 @@ import { navigateTo } from '../ui/routes.ts';
 import { useShortcuts } from '../ui/shortcuts.ts';
 import { Stored } from '../ui/stored.ts';
 import { undo } from '../ui/toasts.tsx';
+import { useNow } from '../ui/use-now.ts';
 import { CalendarList } from './calendar-list.tsx';
 import { dayOf, isDay, minutesOf, timeOn } from './dates.ts';
 import { createEvent } from './editor.tsx';
-import { useEvents, useNow } from './events.ts';
+import { useEvents } from './events.ts';
 import { firstWeekday, formats, spanText } from './format.ts';
 import { newSpanAt, preview } from './gestures.ts';
 import { OthersList, useSchedules } from './others.tsx';

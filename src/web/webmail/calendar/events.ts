@@ -1,5 +1,5 @@
 /** Loads the occurrences of calendars, and loads them again when a calendar's sync token has changed. */
-import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo } from 'preact/hooks';
 import type { OutputOf } from '../../self-service/server.ts';
 import { callAction } from '../client/actions.ts';
 import { Observable, useObserved } from '../client/observable.ts';
@@ -79,6 +79,7 @@ export function useEvents(calendars: readonly Collection[], days: readonly strin
     return {
       events: events.sort((one, other) => one.startMs - other.startMs || Number(other.isAllDay) - Number(one.isAllDay)),
       isLoading: all.some(({ response, error }) => response === undefined && error === undefined),
+      hasFailed: all.some(({ error }) => error !== undefined),
       faulty: all.filter(({ response, error }) => error !== undefined || response?.isComplete === false),
     };
   }, [wanted, useObserved(loaded).version]);
@@ -101,14 +102,4 @@ export function mayDelete(event: CalendarEvent): boolean {
 /** Only the organiser changes a meeting. */
 export function mayEdit(event: CalendarEvent): boolean {
   return mayChange(event) && !event.isInvitation;
-}
-
-/** The present time, kept up to date. */
-export function useNow(): number {
-  const [, render] = useState({});
-  useEffect(() => {
-    const timer = setInterval(() => render({}), limits.clockTickMs);
-    return () => clearInterval(timer);
-  }, []);
-  return Date.now();
 }

@@ -29,10 +29,9 @@ export const calendarLimits = {
   availabilityDelayMs: 150,
   /** When to poll for answers after a meeting is saved. */
   answerPollsMs: [1_500, 4_000, 10_000],
-  clockTickMs: 15_000,
   /** An alarm is shown at most this long before its event. */
   reminderDays: 15,
-  reminderPollMs: 120_000,
+  reminderRetryMs: 120_000,
   snoozeMinutes: 5,
   shownReminders: 3,
 } as const;

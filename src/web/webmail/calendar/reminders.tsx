@@ -1,4 +1,5 @@
 /** Shows the due alarms of the user's own calendars in every view, and as the browser's notifications. */
+
 import { useEffect } from 'preact/hooks';
 import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/calendar.ts';
@@ -6,11 +7,13 @@ import { useObserved } from '../client/observable.ts';
 import { collections } from '../collections/collections.ts';
 import { askPermission, permission, showNotification } from '../ui/notifications.ts';
 import { Stored } from '../ui/stored.ts';
+import { useNow } from '../ui/use-now.ts';
+import { useRefresh } from '../ui/use-refresh.ts';
 import { titleOf } from './commands.tsx';
 import { addDays, dayOf, daysFrom, MINUTE_MS } from './dates.ts';
 import { openDetails } from './details.tsx';
 import { DISMISSED, dueReminders, type Handled, withRecord } from './due-reminders.ts';
-import { type CalendarEvent, useEvents, useNow } from './events.ts';
+import { type CalendarEvent, useEvents } from './events.ts';
 import { spanText } from './format.ts';
 import { calendarLimits as limits } from './limits.ts';
 
@@ -37,15 +40,18 @@ function snooze(reminder: Reminder): void {
 
 export function Reminders() {
   const nowMs = useNow();
-  useEffect(() => {
-    if (collections.all === undefined) void collections.refresh();
-    const timer = setInterval(() => void collections.refresh(), limits.reminderPollMs);
-    return () => clearInterval(timer);
-  }, []);
+  useRefresh('HoldfastCollections', async () => {
+    await collections.refresh();
+    if (collections.error !== undefined) throw collections.error;
+  });
   const calendars = useObserved(collections)
     .ofKind('calendar')
     .filter(({ isOwn }) => isOwn);
-  const { events } = useEvents(calendars, daysFrom(addDays(dayOf(nowMs), -1), limits.reminderDays + 2));
+  const { events, hasFailed } = useEvents(calendars, daysFrom(addDays(dayOf(nowMs), -1), limits.reminderDays + 2));
+  useEffect(() => {
+    const timer = hasFailed ? setInterval(() => void collections.refresh(), limits.reminderRetryMs) : undefined;
+    return () => clearInterval(timer);
+  }, [hasFailed]);
   const due = dueReminders(events, useObserved(handled).value, nowMs);
   useEffect(() => {
     if (permission.value === 'granted') for (const reminder of due) if (!reminder.isNotified) notify(reminder);

@@ -3,10 +3,18 @@ import { limits } from '../limits.ts';
 import { lastWrite, ownAccountId, request } from './jmap.ts';
 import { MailCache } from './mail-cache.ts';
 import { listenInOneTab } from './push.ts';
+import { PushedStates } from './pushed-states.ts';
 import { checkSet, isTemporary } from './responses.ts';
+import { connection } from './transport.ts';
 import type { SetResponse } from './types.ts';
 
 const caches = new Map<string, MailCache>();
+export const pushedStates = new PushedStates({
+  clock: connection.ports.clock,
+  isHidden: () => document.hidden,
+  ownAccountId,
+  caches,
+});
 
 export function cacheOf(accountId: string): MailCache {
   const known = caches.get(accountId);
@@ -19,20 +27,20 @@ export function cacheOf(accountId: string): MailCache {
 
 /** Returns the function that stops it. */
 export function followChanges(): () => void {
-  const sync = (accountId: string): void => void caches.get(accountId)?.sync();
-  // A hidden tab shows only the user's own unread count.
-  const stopListening = listenInOneTab((id, states) => {
-    if (document.hidden && id !== ownAccountId()) return;
-    if (states === undefined) sync(id);
-    else void caches.get(id)?.syncTo(states);
-  });
-  const unsubscribe = lastWrite.subscribe(() => sync(lastWrite.value.accountId));
+  const sync = (accountId: string, mayMove = false): void => void caches.get(accountId)?.sync(mayMove);
+  const stopListening = listenInOneTab((changed, isComplete) => pushedStates.onChange(changed, isComplete));
+  const onShown = (): void => pushedStates.onShown();
+  document.addEventListener('visibilitychange', onShown);
+  addEventListener('focus', onShown);
+  const unsubscribe = lastWrite.subscribe(() => sync(lastWrite.value.accountId, lastWrite.value.mayMove));
   // No event announces the end of a long outage.
   const timer = setInterval(() => {
     for (const { accountId, error } of caches.values()) if (error && isTemporary(error)) sync(accountId);
   }, limits.resyncMs);
   return () => {
     stopListening();
+    document.removeEventListener('visibilitychange', onShown);
+    removeEventListener('focus', onShown);
     unsubscribe();
     clearInterval(timer);
   };

@@ -1,8 +1,9 @@
 /** Uploads and downloads (RFC 8620, section 6), also of imported and exported files. */
 import { ask, chunksOf, refusalOf, withIdleTimeout } from '../../parts/request.ts';
 import { limits } from '../limits.ts';
+import type { RequestHeaders } from './connection.ts';
 import { session } from './jmap.ts';
-import { localUrl, type RequestHeaders, withRetries } from './transport.ts';
+import { connection, localUrl } from './transport.ts';
 
 export interface Uploaded {
   readonly blobId: string;
@@ -26,7 +27,7 @@ export function upload(accountId: string, content: Blob, options: UploadOptions 
 /** Resolves with the JSON response. The request must be repeatable. */
 export function postBlob<T>(url: string, content: Blob, options: UploadOptions): Promise<T> {
   const attempt = (headers: RequestHeaders) =>
-    withIdleTimeout({ idleMs: limits.attemptMs, ...options }, (signal, onProgress) => {
+    watched(options, (signal, onProgress) => {
       const { promise, resolve, reject } = Promise.withResolvers<T>();
       // `fetch` does not report the progress of an upload.
       const http = new XMLHttpRequest();
@@ -47,7 +48,12 @@ export function postBlob<T>(url: string, content: Blob, options: UploadOptions):
       http.send(content);
       return promise;
     });
-  return withRetries(attempt, { ...options, mayBeSlow: true });
+  return connection.withRetries(attempt, { ...options, mayBeSlow: true });
+}
+
+/** A request that is expected to be silent for long is not given up when the event stream is lost. */
+function watched<T>({ signal, idleMs }: UploadOptions, work: Parameters<typeof withIdleTimeout<T>>[1]): Promise<T> {
+  return idleMs === undefined ? connection.attempt({ signal }, work) : withIdleTimeout({ signal, idleMs }, work);
 }
 
 export function download(accountId: string, blobId: string, options: { signal?: AbortSignal } = {}): Promise<Blob> {
@@ -57,12 +63,12 @@ export function download(accountId: string, blobId: string, options: { signal?: 
 /** The result is always application/octet-stream, so that an object URL of it cannot run in the page's origin. */
 export function getBlob(url: string, options: { signal?: AbortSignal }): Promise<Blob> {
   const attempt = (headers: RequestHeaders) =>
-    withIdleTimeout({ idleMs: limits.attemptMs, ...options }, async (signal, onProgress) => {
+    connection.attempt(options, async (signal, onProgress) => {
       const chunks: BlobPart[] = [];
       for await (const chunk of chunksOf(await ask('GET', url, { headers, signal }), onProgress)) chunks.push(chunk);
       return new Blob(chunks, { type: BINARY });
     });
-  return withRetries(attempt, { ...options, mayBeSlow: true });
+  return connection.withRetries(attempt, { ...options, mayBeSlow: true });
 }
 
 /** Hands a result of `getBlob` to the browser's downloads. */

@@ -1,9 +1,10 @@
 /** The JMAP session resource and API requests (RFC 8620, sections 2 and 3). */
 import type { Request } from '../../parts/request.ts';
 import { limits } from '../limits.ts';
+import type { RetryOptions } from './connection.ts';
 import { Value } from './observable.ts';
 import { JmapError, Responses } from './responses.ts';
-import { fetchJson, localUrl, type RetryOptions, withRetries } from './transport.ts';
+import { connection, fetchJson, localUrl } from './transport.ts';
 import type { Invocation, Session, SetError } from './types.ts';
 
 export const CORE = 'urn:ietf:params:jmap:core';
@@ -13,7 +14,7 @@ export const SUBMISSION = 'urn:ietf:params:jmap:submission';
 /** Undefined until it is loaded, and null if JMAP is off. */
 export const currentSession = new Value<Session | null | undefined>(undefined);
 /** Changes after each of this page's writes, so that views need not wait for the push. */
-export const lastWrite = new Value({ accountId: '' });
+export const lastWrite = new Value({ accountId: '', mayMove: false });
 const running = new Value(0);
 
 /** For the mail views, which are rendered only with a session. */
@@ -28,7 +29,7 @@ export function ownAccountId(): string {
 
 export async function loadSession(): Promise<void> {
   try {
-    currentSession.set(await withRetries((headers) => fetchJson<Session>('/.well-known/jmap', { headers })));
+    currentSession.set(await connection.withRetries((headers) => fetchJson<Session>('/.well-known/jmap', { headers })));
   } catch (error) {
     if (!(error instanceof JmapError && [403, 404].includes(error.status))) throw error;
     // A page that already shows mail keeps doing so: it may hold an unsent message.
@@ -42,7 +43,7 @@ export async function request(methodCalls: readonly Invocation[], options: Retry
   const slots = accountId === ownAccountId() ? limits.concurrentRequests : limits.concurrentSharedRequests;
   // A retry must repeat the body, even if the caller has changed its objects meanwhile.
   const body = JSON.parse(JSON.stringify({ using, methodCalls })) as object;
-  const { methodResponses, sessionState } = await withRetries(async (headers) => {
+  const { methodResponses, sessionState } = await connection.withRetries(async (headers) => {
     const response = await post({ body, headers }, slots, options);
     const errors = response.methodResponses.filter(([name]) => name === 'error').map(([, error]) => error as SetError);
     const unavailable = errors.find(({ type }) => type === 'serverUnavailable');
@@ -51,8 +52,19 @@ export async function request(methodCalls: readonly Invocation[], options: Retry
   }, options);
   // If this fails, the next response triggers it again.
   if (sessionState !== session().state) loadSession().catch(console.warn);
-  if (methodCalls.some(([name]) => /\/(set|import|copy)$/.test(name))) lastWrite.set({ accountId });
+  if (methodCalls.some(([name]) => /\/(set|import|copy)$/.test(name)))
+    lastWrite.set({ accountId, mayMove: !methodCalls.every(setsOnlyKeywords) });
   return new Responses(methodResponses);
+}
+
+function setsOnlyKeywords([name, args]: Invocation): boolean {
+  const {
+    update = {},
+    create,
+    destroy,
+  } = args as { update?: Record<string, object>; create?: object; destroy?: object };
+  const paths = Object.values(update).flatMap((patch) => Object.keys(patch));
+  return name === 'Email/set' && !create && !destroy && paths.every((path) => path.startsWith('keywords'));
 }
 
 async function post(init: Request, slots: number, options: RetryOptions) {

@@ -3,11 +3,11 @@
  * has not confirmed are an overlay, so a refused one disappears without a rollback.
  */
 import { limits } from '../limits.ts';
-import { IMPORTANCE_PROPERTIES } from './importance.ts';
+import { changeCalls, MAILBOX_PROPERTIES, NO_CONTENT, SUMMARY_PROPERTIES, summaryCalls } from './cache-calls.ts';
 import { Observable, Value } from './observable.ts';
 import { applyPatch, type EmailState, type Patch, STATE_PROPERTIES } from './patches.ts';
 import { isJmapError, type Responses } from './responses.ts';
-import type { EmailSummary, GetResponse, Invocation, Mailbox } from './types.ts';
+import type { EmailSummary, GetResponse, Invocation, Mailbox, QueryResponse } from './types.ts';
 
 export type Send = (calls: readonly Invocation[]) => Promise<Responses>;
 
@@ -19,25 +19,17 @@ interface Changes {
   readonly destroyed: readonly string[];
 }
 
+interface Thread {
+  readonly id: string;
+  readonly emailIds: readonly string[];
+}
+
 interface CachedThread {
   readonly emailIds: readonly string[];
   isStale: boolean;
   /** With the overlays applied. */
   shown?: { readonly version: number; readonly emails: readonly EmailSummary[] };
 }
-
-const NO_CONTENT = {
-  messageId: null,
-  from: null,
-  to: null,
-  subject: null,
-  receivedAt: '',
-  preview: '',
-  hasAttachment: false,
-};
-/** Without the counts of threads, for which the server would have to index all mail first. */
-const MAILBOX_PROPERTIES = ['name', 'parentId', 'role', 'sortOrder', 'totalEmails', 'unreadEmails', 'myRights'];
-const SUMMARY_PROPERTIES = [...STATE_PROPERTIES, ...Object.keys(NO_CONTENT), 'size', ...IMPORTANCE_PROPERTIES];
 
 /** False if only the email's folders and keywords are loaded. */
 export function hasContent(email: EmailSummary | undefined): boolean {
@@ -64,6 +56,12 @@ export class MailCache extends Observable {
   placementRevision = 0;
   /** The emails that the latest sync has found to be new. */
   readonly created = new Value<readonly EmailState[]>([]);
+  /** The arguments of the visible list's query, for the next sync. A hidden list does not renew them. */
+  shownQuery: (() => object) | undefined;
+  /** Whether new emails are announced, and so need their content even without a visible list. */
+  announcesEmails = (): boolean => false;
+  /** The query of the latest sync, until the list takes it. */
+  #prefetched: { readonly key: string; readonly responses: Responses } | undefined;
   readonly #send: Send;
   readonly #emails = new Map<string, EmailSummary>();
   /** Least recently loaded first. A stale thread is shown until it has been loaded again. */
@@ -74,6 +72,7 @@ export class MailCache extends Observable {
   #state: string | undefined;
   #mailboxState: string | undefined;
   #queue: Promise<unknown> = Promise.resolve();
+  #expectsMoves = false;
   #waitingSync: Promise<void> | undefined;
 
   constructor(accountId: string, send: Send) {
@@ -131,11 +130,35 @@ export class MailCache extends Observable {
     return found;
   }
 
+  /** The result of this query if the latest sync has run it, and has left few of its emails to load. */
+  async prefetchedPage(args: object) {
+    const prefetched = this.#prefetched;
+    this.#prefetched = undefined;
+    if (prefetched?.key !== JSON.stringify(args)) return undefined;
+    const { ids, position, total } = prefetched.responses.get<QueryResponse>('query');
+    const missing = ids.filter((id) => !this.#emails.has(id));
+    if (missing.length > limits.pageRows) return undefined;
+    if (missing.length > 0)
+      await this.#enqueue(async () => this.#adopt(await this.request(...summaryCalls({ ids: missing }))));
+    return { position, total, rows: ids.flatMap((id) => this.#emails.get(id) ?? []) };
+  }
+
+  /** Stores the responses to `summaryCalls`. A thread that has further emails is completed when it is shown. */
+  #adopt(responses: Responses): void {
+    const threads = responses.get<GetResponse<Thread>>('threads').list;
+    const listed = new Set(threads.flatMap(({ emailIds }) => emailIds));
+    for (const email of responses.get<GetResponse<EmailSummary>>('created').list)
+      if (listed.has(email.id)) this.#emails.set(email.id, email);
+    for (const { id, emailIds } of threads)
+      this.#threads.set(id, { emailIds, isStale: !emailIds.every((each) => this.#emails.has(each)) });
+    this.#keep(threads.map(({ id }) => id));
+  }
+
   /** With `rowIds`, only those emails and each thread's newest get content, for which the server reads the message. */
   loadThreads(threadIds: readonly string[], rowIds?: readonly string[]): Promise<void> {
     return this.#enqueue(async () => {
       const missing = threadIds.filter((id) => this.#threads.get(id)?.isStale ?? true);
-      const loaded = await this.getAll<{ id: string; emailIds: string[] }>('Thread', missing, ['emailIds']);
+      const loaded = await this.getAll<Thread>('Thread', missing, ['emailIds']);
       const current = threadIds.filter((id) => !missing.includes(id)).map((id) => this.thread(id)!.map(({ id }) => id));
       const threads = [...loaded.map(({ emailIds }) => emailIds), ...current];
       const shownIds = rowIds ? [...rowIds, ...threads.flatMap((ids) => ids.slice(-limits.rowEmails))] : threads.flat();
@@ -168,8 +191,12 @@ export class MailCache extends Observable {
     };
   }
 
-  /** Resolves when the cache has every change from before this call, or `error` is set. */
-  sync(): Promise<void> {
+  /**
+   * Resolves when the cache has every change from before this call, or `error` is set. With `expectsMoves`, the same
+   * request loads what the visible list will need if emails have arrived or moved.
+   */
+  sync(expectsMoves = false): Promise<void> {
+    this.#expectsMoves ||= expectsMoves;
     this.#waitingSync ??= this.#enqueue(async () => {
       this.#waitingSync = undefined;
       try {
@@ -191,7 +218,8 @@ export class MailCache extends Observable {
   async syncTo(states: Readonly<Record<string, string>>): Promise<void> {
     await this.#queue;
     const { Email = this.#state, Mailbox = this.#mailboxState } = states;
-    if (Email !== this.#state || Mailbox !== this.#mailboxState || this.error !== undefined) await this.sync();
+    if (Email !== this.#state || Mailbox !== this.#mailboxState || this.error !== undefined)
+      await this.sync('Thread' in states);
   }
 
   #outdateViews(): void {
@@ -207,22 +235,26 @@ export class MailCache extends Observable {
   }
 
   async #sync(): Promise<void> {
-    const changed = (list: string): Invocation => {
-      const ids = { resultOf: 'changes', name: 'Email/changes', path: `/${list}` };
-      return ['Email/get', { '#ids': ids, properties: STATE_PROPERTIES }, list];
-    };
-    const changes: Invocation = ['Email/changes', { sinceState: this.#state, maxChanges: limits.changes }, 'changes'];
+    const query = this.#expectsMoves ? this.shownQuery?.() : undefined;
+    [this.shownQuery, this.#prefetched, this.#expectsMoves] = [undefined, undefined, false];
+    // During an import, most new emails are never shown.
+    const readsContent =
+      (query !== undefined || this.announcesEmails()) && this.created.value.length <= limits.pageRows;
     const responses = await this.request(
       ['Email/get', { ids: [], properties: ['id'] }, 'state'],
-      ...(this.#state === undefined ? [] : [changes, changed('created'), changed('updated')]),
+      ...(this.#state === undefined ? [] : changeCalls(this.#state, readsContent)),
       ['Mailbox/get', { ids: null, properties: MAILBOX_PROPERTIES }, 'mailboxes'],
+      ...(query ? [['Email/query', query, 'query'] as const] : []),
     );
     const { list, state } = responses.get<GetResponse<Mailbox>>('mailboxes');
     // An email that was loaded after its move already has its new folders, so only the counts show that move.
     if (totalsOf(list) !== totalsOf(this.mailboxes ?? [])) this.placementRevision++;
     [this.mailboxes, this.#mailboxState] = [list, state];
     try {
-      if (this.#state !== undefined && !responses.get<Changes>('changes').hasMoreChanges) return this.#apply(responses);
+      if (this.#state !== undefined && !responses.get<Changes>('changes').hasMoreChanges) {
+        this.#prefetched = query && { key: JSON.stringify(query), responses };
+        return this.#apply(responses, readsContent);
+      }
     } catch (error) {
       if (!isJmapError(error, 'cannotCalculateChanges')) throw error;
     }
@@ -232,7 +264,7 @@ export class MailCache extends Observable {
     this.#outdateViews();
   }
 
-  #apply(responses: Responses): void {
+  #apply(responses: Responses, hasContents: boolean): void {
     const { newState, destroyed } = responses.get<Changes>('changes');
     for (const email of ['created', 'updated'].flatMap((list) => responses.get<GetResponse<EmailState>>(list).list)) {
       const [cached, thread] = [this.#emails.get(email.id), this.#threads.get(email.threadId)];
@@ -240,6 +272,7 @@ export class MailCache extends Observable {
       if (cached) this.#emails.set(email.id, { ...cached, ...email });
       else if (thread) thread.isStale = true;
     }
+    if (hasContents) this.#adopt(responses);
     for (const id of destroyed) this.#emails.delete(id);
     if (destroyed.length > 0) this.placementRevision++;
     if (newState !== this.#state) this.revision++;

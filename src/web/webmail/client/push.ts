@@ -1,64 +1,80 @@
-/** Listens for changes (RFC 8620, section 7.3). It uses `fetch`, because `EventSource` cannot send a bearer token. */
-import { ask, eventsOf, withIdleTimeout } from '../../parts/request.ts';
+/** Shares one event stream among a browser's tabs. It uses `fetch`, because `EventSource` cannot send a bearer token. */
+import { ask } from '../../parts/request.ts';
 import { limits } from '../limits.ts';
+import { type ChangedStates, EventStream } from './event-stream.ts';
 import { session } from './jmap.ts';
-import { localUrl, type RequestHeaders, sleep, withRetries } from './transport.ts';
+import { PUSHED_TYPES } from './pushed-states.ts';
+import { connection, localUrl } from './transport.ts';
 
-const SHARED_NAME = 'holdfast-push';
+/** Tabs that were loaded from version 0.5.0 exchange other messages, under the name without a number. */
+const SHARED_NAME = 'holdfast-push-2';
 
-/** `states` has the new state of each changed type, if the event is at hand. */
-type OnChange = (accountId: string, states?: Readonly<Record<string, string>>) => void;
+type OnChange = (changed: ChangedStates, isComplete: boolean) => void;
+type Message = { changed: ChangedStates; isComplete: boolean } | { lossMs: number } | { isHidden: true };
 
 /**
- * A browser opens only six connections to a host, so one tab holds the stream and tells the others. A tab that is
- * shown takes it over, because the browser may have suspended the holder. Returns the function that stops it.
+ * A browser opens only six connections to a host, so one tab holds the stream and tells the others. A visible tab takes
+ * it over from a hidden one, which gets fewer events and may be suspended. Returns the function that stops it.
  */
 export function listenInOneTab(onChange: OnChange): () => void {
   const channel = new BroadcastChannel(SHARED_NAME);
-  channel.onmessage = ({ data }) => onChange(data as string);
   let current: AbortController | undefined;
+  let holdsFullStream = false;
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const receive = (message: Message): void => {
+    if ('changed' in message) onChange(message.changed, message.isComplete);
+    else if ('lossMs' in message) connection.giveUpIdleSince(message.lossMs);
+    else if (!document.hidden) request(true);
+  };
+  const announce = (message: Message): void => {
+    channel.postMessage(message);
+    receive(message);
+  };
   const request = (steal: boolean): void => {
     current?.abort();
     current = new AbortController();
+    holdsFullStream = false;
     const { signal } = current;
-    const announce: OnChange = (accountId, states) => {
-      channel.postMessage(accountId);
-      onChange(accountId, states);
+    const listen = async (): Promise<void> => {
+      if (signal.aborted) return;
+      holdsFullStream = !document.hidden;
+      if (document.hidden) announce({ isHidden: true });
+      await listenUntil(signal, announce);
     };
-    const listen = () => listenForChanges(announce, signal).catch(reportError);
     navigator.locks.request(SHARED_NAME, steal ? { steal } : { signal }, listen).catch((error: DOMException) => {
       // A stolen lock is reported as an abort.
       if (error.name !== 'AbortError') reportError(error);
       else if (!signal.aborted) request(false);
     });
   };
-  const takeOver = () => document.hidden || request(true);
+  // Users switch between tabs all the time, and each new stream costs the server a connection.
+  const onVisibility = (): void => {
+    clearTimeout(timer);
+    if (document.hidden) timer = setTimeout(() => holdsFullStream && request(false), limits.hiddenMs);
+    else if (!holdsFullStream) request(true);
+  };
+  channel.onmessage = ({ data }) => receive(data as Message);
   request(!document.hidden);
-  document.addEventListener('visibilitychange', takeOver);
+  document.addEventListener('visibilitychange', onVisibility);
   return () => {
-    document.removeEventListener('visibilitychange', takeOver);
+    document.removeEventListener('visibilitychange', onVisibility);
+    clearTimeout(timer);
     current?.abort();
     channel.close();
   };
 }
 
-/** Runs until `stop` is aborted. After each connect it reports all accounts, because events may have been missed. */
-async function listenForChanges(onChange: OnChange, stop: AbortSignal): Promise<void> {
-  const url = localUrl(session().eventSourceUrl, { types: '*', closeafter: 'no', ping: String(limits.pingSeconds) });
-  const listen = async (signal: AbortSignal, onProgress: () => void): Promise<void> => {
-    const connect = (headers: RequestHeaders) => ask('GET', url, { headers, signal, cache: 'no-store' });
-    const response = await withRetries(connect, { signal });
-    onProgress();
-    for (const accountId of Object.keys(session().accounts)) onChange(accountId);
-    for await (const { kind, data } of eventsOf(response, onProgress)) {
-      if (kind !== 'state') continue;
-      const { changed } = JSON.parse(data) as { changed: Record<string, Record<string, string>> };
-      for (const [accountId, states] of Object.entries(changed)) onChange(accountId, states);
-    }
-  };
-  while (!stop.aborted) {
-    const listening = withIdleTimeout({ signal: stop, idleMs: limits.pingSeconds * 1_500 }, listen);
-    // However the stream ends, the remedy is to connect again, but not in a tight loop.
-    await Promise.allSettled([listening, sleep(limits.longestRetryMs)]);
-  }
+function listenUntil(stop: AbortSignal, announce: (message: Message) => void): Promise<void> {
+  const mode = document.hidden ? 'hidden' : 'visible';
+  const { pingSeconds, silenceMs } = limits.stream[mode];
+  const variables = { types: PUSHED_TYPES[mode].join(), closeafter: 'no', ping: String(pingSeconds) };
+  const url = localUrl(session().eventSourceUrl, variables);
+  const stream = new EventStream({
+    connection,
+    silenceMs,
+    open: (headers, signal) => ask('GET', url, { headers, signal, cache: 'no-store' }),
+    onChange: (changed, isComplete) => announce({ changed, isComplete }),
+    onLoss: (lossMs) => announce({ lossMs }),
+  });
+  return new Promise((resolve) => stop.addEventListener('abort', () => resolve(stream.close())));
 }

@@ -4,7 +4,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { t } from '../../parts/texts/compose.ts';
 import { beforeLogOut } from '../../self-service/server.ts';
 import { useObserved, Value } from '../client/observable.ts';
-import { sleep } from '../client/transport.ts';
+import { connection } from '../client/transport.ts';
 import type { ComposeRequest } from '../contracts.ts';
 import { confirmAction } from '../ui/dialogs.tsx';
 import { showToast } from '../ui/toasts.tsx';
@@ -103,7 +103,10 @@ function warnBeforeLeaving(event: Event): void {
 }
 
 async function prepareLogOut(): Promise<boolean> {
-  await Promise.race([Promise.all(openDrafts.value.map((open) => open.save())), sleep(composeLimits.logoutSaveMs)]);
+  await Promise.race([
+    Promise.all(openDrafts.value.map((open) => open.save())),
+    connection.sleep(composeLimits.logoutSaveMs),
+  ]);
   // The backups include those of other tabs.
   const isUnsaved =
     openDrafts.value.some((open) => !open.isOnServer) || backupKeys().some((key) => key in localStorage);

@@ -18,7 +18,7 @@ function show(all: readonly Label[]): void {
 
 /** Keeps them current while the component is mounted. */
 export function useLabels(): readonly Label[] {
-  useRefresh(async () => {
+  useRefresh('HoldfastLabels', async () => {
     const before = changes;
     const all = await callAction('labels', {}, { mayBeSlow: true });
     if (changes === before) show(all);

@@ -46,6 +46,11 @@ export function rowShift(before: Page, after: Page, index: number): number {
   return 0;
 }
 
+function windowAround(first: number, last: number) {
+  const position = Math.max(0, first - limits.pageRows);
+  return { position, limit: last + limits.pageRows - position };
+}
+
 export class ListWindow extends Observable {
   readonly cache: MailCache;
   readonly scope: Scope;
@@ -127,13 +132,16 @@ export class ListWindow extends Observable {
 
   /** Loads these rows if necessary. It does nothing during a load: the view calls it again after each notification. */
   async show(first: number, last: number): Promise<void> {
+    // Other orders and filters scan the folder, which is too expensive before it is known that rows have moved.
+    const isCheap = !this.scope.isSearch && this.scope.keyword === undefined && this.view.sorting.field === 'date';
+    if (isCheap) this.cache.shownQuery = () => this.#pageQuery(first, last, this.#rowAt(first));
     const isCurrent = this.#isCurrent;
     if (this.#isLoading || (isCurrent && (this.error !== undefined || this.#covers(first, last)))) return;
     this.#isLoading = true;
     const { revision, placementRevision } = this.cache;
     this.#loadedAt = { revision, placementRevision };
     try {
-      await this.#load(first, last, isCurrent || first === 0 ? undefined : this.page.rows[first - this.page.position]);
+      await this.#load(first, last, isCurrent ? undefined : this.#rowAt(first));
       this.error = undefined;
     } catch (error) {
       this.error = error;
@@ -155,17 +163,27 @@ export class ListWindow extends Observable {
     return position <= Math.max(0, first - margin) && end >= Math.min(total, last + margin);
   }
 
-  /** The window follows `row`, however many conversations were added or removed above it. */
-  async #load(first: number, last: number, row: Row | undefined): Promise<void> {
-    // In the order by a keyword, the row that the user has just read or flagged jumps, and the window must not follow.
-    const anchor = this.#isSortedByKeyword ? undefined : row;
-    const position = Math.max(0, first - limits.pageRows);
-    const limit = last + limits.pageRows - position;
-    const args = { ...this.#query, calculateTotal: true, waitForTotal: false, limit };
-    const query = (start: object) => queryPage(this.cache, { ...args, ...start });
-    const byPosition = async () => ({ ...(await query({ position })), position });
+  /** In the order by a keyword, the row that the user has just read or flagged jumps, and the window must not follow. */
+  #rowAt(index: number): Row | undefined {
+    return index === 0 || this.#isSortedByKeyword ? undefined : this.page.rows[index - this.page.position];
+  }
+
+  #pageQuery(first: number, last: number, anchor: Row | undefined) {
+    const { position, limit } = windowAround(first, last);
+    const start = anchor ? { anchor: anchor.id, anchorOffset: position - first } : { position };
+    return { ...this.#query, calculateTotal: true, waitForTotal: false, limit, ...start };
+  }
+
+  /** The window follows `anchor`, however many conversations were added or removed above it. */
+  async #load(first: number, last: number, anchor: Row | undefined): Promise<void> {
+    const { position, limit } = windowAround(first, last);
+    const query = async (row?: Row) => {
+      const args = this.#pageQuery(first, last, row);
+      return (await this.cache.prefetchedPage(args)) ?? (await queryPage(this.cache, args));
+    };
+    const byPosition = async () => ({ ...(await query()), position });
     const page = anchor
-      ? await query({ anchor: anchor.id, anchorOffset: position - first }).catch((error: unknown) => {
+      ? await query(anchor).catch((error: unknown) => {
           if (!isJmapError(error, 'anchorNotFound')) throw error;
           return byPosition();
         })

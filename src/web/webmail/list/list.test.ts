@@ -90,6 +90,26 @@ test('webmail list: a change: runs the query again only if rows may have moved',
   }
 });
 
+test('webmail list: new mail: one request brings the changes, the rows and their content', async () => {
+  for (const first of [0, 5, 500]) {
+    const { server, cache, list } = await open(first);
+    Object.assign(server, { count: 100_001, created: ['100001'], updated: [], requests: 0 });
+    await cache.syncTo({ Email: 'new', Thread: 'new' });
+    await list.show(first, first + 10);
+    assert.deepEqual([server.requests, list.page.total, list.error], [1, 100_001, undefined]);
+    assert.ok(list.page.rows.every(({ key }) => list.emailsOf(key)?.every(hasContent)));
+    assert.equal(list.page.rows[0]?.id, { 0: '100001', 5: '100000', 500: '99530' }[first]);
+  }
+});
+
+test('webmail list: it is no longer shown: syncs stop running its query and reading new mail', async () => {
+  const { server, cache } = await open(0);
+  await cache.sync(true);
+  Object.assign(server, { count: 100_001, created: ['100001'], updated: [], queries: 0, previews: 0 });
+  await cache.sync(true);
+  assert.deepEqual([server.queries, server.previews, cache.created.value.length], [0, 0, 1]);
+});
+
 test('webmail cache: a pushed state: is fetched unless a sync has reached it, even one that still runs', async () => {
   const { server, cache } = await open(0);
   Object.assign(server, { updated: [], requests: 0 });

@@ -13,7 +13,7 @@ import { calendarUrl } from '../calendar/route.ts';
 import { callAction } from '../client/actions.ts';
 import { download } from '../client/blobs.ts';
 import { isTemporary } from '../client/responses.ts';
-import { sleep } from '../client/transport.ts';
+import { connection } from '../client/transport.ts';
 import { collections } from '../collections/collections.ts';
 import { useRequest } from '../ui/dialog-form.tsx';
 import { useLoaded } from '../ui/use-loaded.tsx';
@@ -38,7 +38,7 @@ async function load(accountId: string, file: StoredFile, signal: AbortSignal) {
     let invitation = await describe();
     for (const pauseMs of messageLimits.invitationPollsMs) {
       if (invitation.state !== 'pending') break;
-      invitation = await sleep(pauseMs).then(describe);
+      invitation = await connection.sleep(pauseMs).then(describe);
     }
     return { text, invitation };
   } catch (error) {

@@ -10,6 +10,7 @@ import type { OutputOf } from '../../self-service/server.ts';
 import { callAction } from '../client/actions.ts';
 import { useObserved, Value } from '../client/observable.ts';
 import { showError } from '../ui/toasts.tsx';
+import { useNow } from '../ui/use-now.ts';
 import { useRefresh } from '../ui/use-refresh.ts';
 import { isReplying } from './decisions.ts';
 
@@ -23,11 +24,12 @@ async function load(): Promise<void> {
 }
 
 export function Banners() {
-  useRefresh(load);
+  useRefresh('HoldfastSettings', load);
+  const nowMs = useNow();
   const { rules, forwardedTo } = useObserved(known).value ?? {};
   if (rules === undefined) return null;
   const { forwarding } = rules;
-  const replies = isReplying(rules.absence, Date.now());
+  const replies = isReplying(rules.absence, nowMs);
   if (!replies && !forwarding.isOn && !forwardedTo) return null;
   const { untilMs } = rules.absence;
   // The settings are read again, because another device may have changed the texts or the addresses.

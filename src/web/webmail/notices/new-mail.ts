@@ -4,7 +4,7 @@ import { t } from '../../parts/texts/list.ts';
 import { t as mail } from '../../parts/texts/mail.ts';
 import { cacheOf } from '../client/accounts.ts';
 import { ownAccountId } from '../client/jmap.ts';
-import type { MailCache } from '../client/mail-cache.ts';
+import { hasContent, type MailCache } from '../client/mail-cache.ts';
 import { useObserved } from '../client/observable.ts';
 import { STATE_PROPERTIES } from '../client/patches.ts';
 import type { EmailSummary } from '../client/types.ts';
@@ -31,12 +31,15 @@ export function useNotificationSwitch() {
 /** Returns the function that stops it. */
 export function announceNewMail(): () => void {
   const cache = cacheOf(ownAccountId());
+  cache.announcesEmails = isOn;
   return cache.created.subscribe(() => isOn() && void announce(cache).catch(console.warn));
 }
 
 async function announce(cache: MailCache): Promise<void> {
-  const ids = cache.created.value.filter((email) => isWorthNotice(email, cache.mailboxes ?? [])).map(({ id }) => id);
-  const found = await cache.getAll<EmailSummary>('Email', ids, [...STATE_PROPERTIES, 'from', 'subject', 'receivedAt']);
+  const created = cache.created.value.filter((email) => isWorthNotice(email, cache.mailboxes ?? [])) as EmailSummary[];
+  const properties = [...STATE_PROPERTIES, 'from', 'subject', 'receivedAt'];
+  const ids = created.map(({ id }) => id);
+  const found = created.every(hasContent) ? created : await cache.getAll<EmailSummary>('Email', ids, properties);
   const emails = found.filter(({ receivedAt }) => Date.parse(receivedAt) > Date.now() - limits.newMailMs);
   const senderOf = ({ from }: EmailSummary): string => from?.[0]?.name?.trim() || from?.[0]?.email || mail.nobody;
   const show = (title: string, body: string, { id, mailboxIds }: EmailSummary, thread?: string): void => {

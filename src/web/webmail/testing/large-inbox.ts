@@ -5,6 +5,7 @@ import { email, mailboxes } from './fixtures.ts';
 
 interface Arguments {
   readonly ids?: string[];
+  readonly '#ids'?: { readonly path: string };
   readonly properties?: string[];
   readonly position?: number;
   readonly limit?: number;
@@ -20,12 +21,16 @@ export class LargeInbox {
   readonly replies = new Map<string, string[]>();
   /** The emails that the next /changes reports. Without them, it cannot calculate the changes. */
   updated: string[] | undefined;
+  /** The emails that it reports as new. */
+  created: string[] = [];
   /** The folder of every email that is returned. */
   folder = 'inbox';
   requests = 0;
   queries = 0;
   previews = 0;
   #found: string[] = [];
+  /** The result of the last Email/get. Each email has its thread's id. */
+  #summarised: string[] = [];
 
   respond(calls: readonly Invocation[]): Responses {
     this.requests++;
@@ -45,12 +50,18 @@ export class LargeInbox {
 
   #changes(): object {
     if (this.updated === undefined) return { type: 'cannotCalculateChanges' };
-    this.#found = this.updated;
     return { newState: `after ${this.requests}`, destroyed: [] };
   }
 
+  #referenced({ '#ids': reference }: Arguments): string[] {
+    if (reference?.path === '/ids') return this.#found;
+    if (reference?.path === '/updated') return this.updated ?? [];
+    return reference?.path === '/created' ? this.created : this.#summarised;
+  }
+
   #run(name: string, args: Arguments): object {
-    const { ids = this.#found, properties = [], position = 0, limit = 0, anchor, anchorOffset = 0 } = args;
+    const { ids = this.#referenced(args), properties = [], position = 0, limit = 0, anchor, anchorOffset = 0 } = args;
+    if (name === 'Email/get' && args['#ids']?.path !== '/updated') this.#summarised = ids;
     if (name.endsWith('/get') && (args.ids?.length ?? 0) > 500) return { type: 'requestTooLarge' };
     if (name === 'Mailbox/get') return { list: mailboxes.map((each) => ({ ...each, totalEmails: this.count })) };
     if (name === 'Email/changes') return this.#changes();

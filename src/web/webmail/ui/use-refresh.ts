@@ -1,26 +1,9 @@
-/** Reloads a setting that another device may change without an event. */
+/** Keeps data current that another device, a delegate or an administrator may change. */
 import { useLayoutEffect } from 'preact/hooks';
-import { limits } from '../limits.ts';
+import type { PageType } from '../../../jmap/page-types.ts';
+import { pushedStates } from '../client/accounts.ts';
 
-/**
- * Loads at once, whenever the window gets the focus, and periodically while it is visible, so a failure is only logged.
- */
-export function useRefresh(load: () => Promise<void>): void {
-  useLayoutEffect(() => {
-    let isWaiting = false;
-    const refresh = (): void => {
-      if (isWaiting) return;
-      isWaiting = true;
-      void load()
-        .catch(console.warn)
-        .finally(() => (isWaiting = false));
-    };
-    const timer = setInterval(() => document.hidden || refresh(), limits.settingsPollMs);
-    addEventListener('focus', refresh);
-    refresh();
-    return () => {
-      clearInterval(timer);
-      removeEventListener('focus', refresh);
-    };
-  }, []);
+/** Loads at once, and after each change while the component is mounted. A failed load is repeated later. */
+export function useRefresh(type: PageType, load: () => Promise<void>): void {
+  useLayoutEffect(() => pushedStates.keepCurrent(type, load), []);
 }
