@@ -14,7 +14,6 @@ const EXEMPT: Readonly<Record<string, string>> = {
   'src/copy-api/client/copy-peer.ts': 'it computes its tick from the latest response',
   'src/copy-api/client/mailbox-list.ts': 'it polls only a copy that sends no changes',
   'src/integrations/ldap/organisation-directory.ts': 'it runs every 10 s',
-  'src/jmap/front/state-stream.ts': 'it runs every 30 s for one client, and all clients at once would be a burst',
   'src/mailbox/account/download.ts': 'it runs only during a download',
   'src/platform/archive/progress-limit.ts': 'a timeout of one transfer',
   'src/platform/network/channels/tls-network.ts': 'it runs only during a rolling upgrade',

@@ -1,6 +1,7 @@
 /**
  * Web sessions as a front end sees them. They are stored with the mailbox, and each request checks its session at the
- * active copy, with a request of its own or inside a JMAP call. So every front end accepts a session, and its end takes effect at once.
+ * active copy, with a request of its own or inside a JMAP call. So every front end accepts a session, and its end
+ * takes effect at once.
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';

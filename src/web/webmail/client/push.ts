@@ -1,4 +1,4 @@
-/** Shares one event stream among a browser's tabs. It uses `fetch`, because `EventSource` cannot send a bearer token. */
+/** Shares one event stream among a browser's tabs. It uses `fetch`: `EventSource` cannot send a bearer token. */
 import { ask } from '../../parts/request.ts';
 import { limits } from '../limits.ts';
 import { type ChangedStates, EventStream } from './event-stream.ts';

@@ -163,7 +163,7 @@ export class ListWindow extends Observable {
     return position <= Math.max(0, first - margin) && end >= Math.min(total, last + margin);
   }
 
-  /** In the order by a keyword, the row that the user has just read or flagged jumps, and the window must not follow. */
+  /** In the order by a keyword, a row that was just read or flagged jumps, and the window must not follow. */
   #rowAt(index: number): Row | undefined {
     return index === 0 || this.#isSortedByKeyword ? undefined : this.page.rows[index - this.page.position];
   }
