@@ -45,11 +45,7 @@ function oneLine(finished: Finished, words: RegExp): void {
   assert.match(finished.stderr, /\. [A-Z][^\n]+\n$/, `it does not say what to do: ${finished.stderr}`);
 }
 
-/** A host kills itself if its exit takes a second (end-process.ts), which can happen on a stalled machine. */
-async function runHost(...args: string[]): Promise<Finished> {
-  const finished = await runHoldfast(['host', ...args]);
-  return finished.signal === 'SIGKILL' ? { ...finished, signal: null } : finished;
-}
+const runHost = (...args: string[]): Promise<Finished> => runHoldfast(['host', ...args]);
 
 function refused({ code, signal, stderr }: Finished, words: RegExp): void {
   assert.notEqual(code, 0, `it was accepted; ${stderr}`);
