@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HIGHEST_LEVEL, PREVIOUS_LEVEL } from '../base/format-levels.ts';
+import { PlacingCluster } from './placement/testing/placing-cluster.ts';
 import { execute } from './registry.ts';
 import { FakeCluster, GROUP } from './testing/fake-cluster.ts';
 
@@ -68,3 +69,27 @@ for (const command of [
     assert.deepEqual([cluster.group.epoch, cluster.views[ACTIVE]?.state], [2, 'active']);
   });
 }
+
+const NEW_GROUP = ['New-StorageGroup', { Identity: 'Second', Machines: ['n0', 'n1'] }] as const;
+
+test('until obeyed: New-StorageGroup: returns at the look that shows its copies Healthy', async () => {
+  const cluster = new PlacingCluster({ First: ['n0', 'n1'] });
+  const looks: string[] = [];
+  const grow = (): void => void Object.assign(cluster.groupOf('Second'), { inSync: ['n0', 'n1'] });
+  cluster.meanwhile = [nothing, grow, assert.fail].map((happen) => () => {
+    happen();
+    looks.push(cluster.groupOf('Second').inSync.join());
+  });
+  await give(cluster, NEW_GROUP);
+  assert.deepEqual(looks, ['n0', 'n0,n1']);
+  assert.doesNotMatch(cluster.progress.join(), /Warning/);
+});
+
+test('until obeyed: New-StorageGroup: a copy stays behind, or its host fails: a warning names it', async () => {
+  for (const isFailing of [false, true]) {
+    const cluster = new PlacingCluster({ First: ['n0', 'n1'] });
+    cluster.meanwhile = isFailing ? [() => void cluster.silentHosts.add('n1'), assert.fail] : [nothing];
+    await give(cluster, NEW_GROUP);
+    assert.match(cluster.progress.join(), /Warning: mbx01\\Second has no Healthy copy on n1/);
+  }
+});

@@ -6,7 +6,7 @@ import { isProblem, temporaryProblem } from '../base/problem.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { member, type RegisterDocument, serverOf } from '../cluster/register/register-document.ts';
 import { blockedReason } from './cluster/service-state.ts';
-import { type ClusterFacts, isServing, reachableHosts, viewOf } from './cluster-facts.ts';
+import { type ClusterFacts, copyStatusAt, isServing, passiveHosts, reachableHosts, viewOf } from './cluster-facts.ts';
 import type { AdminContext, ConfiguredHost } from './context.ts';
 import { descriptionMethods } from './host-methods.ts';
 import { adminLimits } from './limits.ts';
@@ -46,7 +46,15 @@ export async function untilServed(
     if (isOldEpoch && isServing(facts, group)) return { waitsFor: `${group.identity} has not begun a new epoch` };
     return mounting(facts, group);
   };
-  for (const state of await untilSettled(context, names, look)) context.reportProgress(`Warning: ${state}. ${NEXT}`);
+  warnIfPending(context, await untilSettled(context, names, look));
+}
+
+/**
+ * Waits until a new storage group is served and its passive copies are Healthy. Before that its mail would be on one
+ * machine, and its server could not be moved. A timeout is only a warning.
+ */
+export async function untilReplicated(context: AdminContext, name: string): Promise<void> {
+  warnIfPending(context, await untilSettled(context, [name], replicating));
 }
 
 /** Makes `hosts` apply changed settings now. A host that does not confirm reads them later by itself. */
@@ -88,6 +96,10 @@ async function untilSettled(
   return standings.flatMap((standing) => ('waitsFor' in standing ? standing.waitsFor : []));
 }
 
+function warnIfPending(context: AdminContext, states: readonly string[]): void {
+  for (const state of states) context.reportProgress(`Warning: ${state}. ${NEXT}`);
+}
+
 function failIfPending(states: readonly string[], wish: string): void {
   if (states.length === 0) return;
   const state = `after at least ${adminLimits.obeyedWithinMs / 1_000} s ${states.join(', and ')}`;
@@ -111,6 +123,16 @@ function mounting(facts: ClusterFacts, group: StorageGroup): WaitState {
   const reason = offlineReason(facts, group) ?? (isStarting(facts, group) ? undefined : blocked);
   if (reason !== undefined) return { warning: `${group.identity} is not served: ${reason}` };
   return { waitsFor: `no copy serves ${group.identity}${blocked === undefined ? '' : ` (${blocked})`}` };
+}
+
+function replicating(facts: ClusterFacts, group: StorageGroup): WaitState {
+  if (offlineReason(facts, group) !== undefined) return {};
+  if (!isServing(facts, group)) return mounting(facts, group);
+  if (group.record.sharedStorage) return {};
+  const unready = passiveHosts(group).filter((copy) => copyStatusAt(facts, group.name, copy) !== 'Healthy');
+  const state = `${group.identity} has no Healthy copy on ${unready.join(', ')}`;
+  if (unready.some((copy) => reachableHosts(facts).has(hostOf(copy)))) return { waitsFor: state };
+  return unready.length === 0 ? {} : { warning: `${state}: no answer from there` };
 }
 
 function offlineReason({ document }: ClusterFacts, { name, record }: StorageGroup): string | undefined {

@@ -23,7 +23,7 @@ import type { AdminContext } from '../context.ts';
 import { hostNotFound, isCalled, type StorageGroup, sameName, storageGroupsOf } from '../objects.ts';
 import { spreadOrganisation } from '../organisation.ts';
 import { storageMethods } from '../storage-methods.ts';
-import { untilServed } from '../until-applied.ts';
+import { untilReplicated } from '../until-applied.ts';
 import { localFolders } from './local-copy.ts';
 import { mustKeepLocks } from './storage-locks.ts';
 
@@ -160,7 +160,7 @@ export async function makeStorageGroup(
     ]),
   );
   if (await spreadDescription(context)) context.reportProgress(`every host knows ${name}`);
-  await untilServed(context, [name]);
+  await untilReplicated(context, name);
   await spreadOrganisation(context);
 }
 
