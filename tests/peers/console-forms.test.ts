@@ -24,9 +24,10 @@ after(() => browser?.close());
 async function open(cluster: FakeCluster) {
   const { app, port, close } = await serveConsole(cluster);
   after(close);
-  const newPage = async (): Promise<Page> => {
+  const newPage = async (prepare?: (page: Page) => Promise<unknown>): Promise<Page> => {
     const page = await (browser ?? assert.fail()).newPage();
     page.setDefaultTimeout(HANG_LIMIT_MS);
+    await prepare?.(page);
     await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
     await page.getByText('Connected to').waitFor();
     return page;
@@ -176,6 +177,22 @@ test('console: a mailbox is removed after the preview of a change: the page says
     await page.getByText('Something has changed since the preview.').waitFor();
     await page.getByText(/^The current settings could not be read\. .*eve/).waitFor();
   });
+});
+
+test('console: a page appears late: its heading takes the focus, unless the user has moved on', { skip }, async () => {
+  const { newPage } = await open(new FakeCluster());
+  for (const hasMovedOn of [false, true]) {
+    const commands = Promise.withResolvers<void>();
+    const page = await newPage((blank) =>
+      blank.route('**/api/v1/commands', (route) => commands.promise.then(() => route.continue())),
+    );
+    if (hasMovedOn) await page.getByRole('link', { name: 'Queues' }).focus();
+    commands.resolve();
+    await page.getByRole('heading', { name: 'Overview' }).waitFor();
+    assert.equal((await focused(page)).trim(), hasMovedOn ? 'Queues' : 'Overview');
+    await page.getByRole('link', { name: 'Queues' }).press('Enter');
+    await page.locator('h1:focus', { hasText: 'Queues' }).waitFor();
+  }
 });
 
 test('console: mail waits: Queues says where and why, and the command for it is copied as it stands', {

@@ -5,6 +5,18 @@
 import type { ButtonHTMLAttributes, RefObject } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 
+/** The element that had the focus when the address last changed, such as the link that was followed. */
+let focusedAtNavigation: Element | null = null;
+addEventListener('hashchange', () => {
+  focusedAtNavigation = document.activeElement;
+});
+
+/** Whether the user has moved the focus to a control since the address last changed. */
+export function hasUserMovedFocus(): boolean {
+  const focused = document.activeElement;
+  return focused !== focusedAtNavigation && focused instanceof HTMLElement && focused.tabIndex >= 0;
+}
+
 /** For an element with `tabIndex={-1}` that replaces the element that had the focus. */
 export function useLostFocus<T extends HTMLElement>(isThere = true): RefObject<T | null> {
   const place = useRef<T>(null);

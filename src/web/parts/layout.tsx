@@ -1,6 +1,7 @@
 /** The layout components of every page: its heading, panels, property lists, an error and a loading state. */
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { hasUserMovedFocus } from './focus.tsx';
 import { t } from './texts/parts.ts';
 
 interface HeadProps {
@@ -16,7 +17,8 @@ interface HeadProps {
 export function PageHead({ title, about, parent, children }: HeadProps) {
   const heading = useRef<HTMLHeadingElement>(null);
   useLayoutEffect(() => {
-    heading.current?.focus({ preventScroll: true });
+    // The menu works while a page loads. A user who has gone on to a link would lose the next key.
+    if (!hasUserMovedFocus()) heading.current?.focus({ preventScroll: true });
     scrollTo(0, 0);
   }, []);
   return (
