@@ -4,7 +4,7 @@ import type { Page, Request } from 'playwright-core';
 import type { Demo } from '../../support/demo.ts';
 import { waitFor } from '../../support/wait.ts';
 import { fillMailbox, PICTURE } from '../../support/webmail/sample-mail.ts';
-import { checkView, logIn, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
+import { checkView, logIn, openFolder, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
 import {
   chooseFile,
   composerOf,
@@ -170,7 +170,7 @@ async function writeToOneself(page: Page, demo: Demo): Promise<void> {
     [/^Sent/, 'To: me'],
     [/^Inbox/, 'me'],
   ] as const) {
-    await page.getByRole('link', { name: folder }).click();
+    await openFolder(page.getByRole('link', { name: folder }));
     const row = page.getByRole('link', { name: /Only once/ }).filter({ has: page.getByText(names, { exact: true }) });
     await row.click();
     await page.locator('.letter').last().frameLocator('.mail-frame').getByText('About Only once').waitFor();
@@ -184,7 +184,7 @@ async function surviveFailures(page: Page, demo: Demo): Promise<void> {
   await sees(page, 'Draft saved');
   await page.keyboard.press('Escape');
   await untilClosed(page);
-  await page.getByRole('link', { name: /^Drafts/ }).click();
+  await openFolder(page.getByRole('link', { name: /^Drafts/ }));
   await page.getByRole('link', { name: /Holidays/ }).click();
   await press(page, 'Edit draft');
   await sees(page, 'About Holidays');

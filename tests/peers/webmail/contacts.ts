@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { Page } from 'playwright-core';
 import { callAction, chooseCommand } from '../../support/webmail/collections.ts';
 import { fillMailbox } from '../../support/webmail/sample-mail.ts';
-import { checkView, logIn, USER, type Walk } from '../../support/webmail/walk.ts';
+import { checkView, logIn, openFolder, USER, type Walk } from '../../support/webmail/walk.ts';
 import { composerOf, press } from '../../support/webmail/writing.ts';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
@@ -100,7 +100,7 @@ async function searchAndDelete(page: Page): Promise<void> {
 }
 
 async function findColleague(page: Page): Promise<void> {
-  await page.getByRole('link', { name: 'Global address list' }).click();
+  await openFolder(page.getByRole('link', { name: 'Global address list' }));
   await page.getByLabel('Search contacts').fill('user');
   await page.getByRole('link', { name: /User 3/ }).click();
   await press(page, 'Write a message');

@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core';
 import { eventText } from '../../../src/dav/testing/dav-world.ts';
 import { callAction, chooseCommand, post } from '../../support/webmail/collections.ts';
 import { fillMailbox } from '../../support/webmail/sample-mail.ts';
-import { checkView, logIn, USER, type Walk, withWebmail } from '../../support/webmail/walk.ts';
+import { checkView, logIn, openFolder, USER, type Walk, withWebmail } from '../../support/webmail/walk.ts';
 import { press } from '../../support/webmail/writing.ts';
 
 const COLLEAGUE = 'user2@example.test';
@@ -18,7 +18,7 @@ const cardOf = (page: Page, name = 'Invitation') => page.getByRole('region', { n
 
 async function openMessage(page: Page, folder: string, subject: RegExp): Promise<void> {
   await page.getByRole('link', { name: 'Mail', exact: true }).click();
-  await page.getByRole('navigation', { name: 'Folders' }).getByRole('link', { name: folder }).click();
+  await openFolder(page.getByRole('navigation', { name: 'Folders' }).getByRole('link', { name: folder }));
   await page.locator('.rows').getByRole('link', { name: subject }).click();
 }
 

@@ -4,7 +4,16 @@ import type { Page } from 'playwright-core';
 import type { Demo } from '../../support/demo.ts';
 import { ImapClient } from '../../support/imap-client.ts';
 import { fillMailbox } from '../../support/webmail/sample-mail.ts';
-import { checkView, DESKTOP, logIn, PHONE, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
+import {
+  checkView,
+  DESKTOP,
+  logIn,
+  openFolder,
+  PHONE,
+  USER,
+  type Walk,
+  webmailUrl,
+} from '../../support/webmail/walk.ts';
 
 const FIRST_LOAD_BYTES = 200_000;
 const COLLEAGUE = 'user2@example.test';
@@ -94,7 +103,7 @@ async function search(page: Page): Promise<void> {
   await checkView(page, 'search');
   await find('movers before:2001-01-01');
   await shows(page, 'Nothing found');
-  await folder(page, 'Inbox, 1 unread').click();
+  await openFolder(folder(page, 'Inbox, 1 unread'));
 }
 
 async function manageFolders(page: Page): Promise<void> {
@@ -144,7 +153,7 @@ async function scroll(page: Page, demo: Demo): Promise<void> {
     demo,
     Array.from({ length: 70 }, (_, n) => report(n + 1)),
   );
-  await folder(page, 'Reports, 70 unread').click();
+  await openFolder(folder(page, 'Reports, 70 unread'));
   await page.getByLabel('Select: Report 2.').click();
   await page.locator('.rows').evaluate((list) => list.scrollTo(0, list.scrollHeight * 0.8));
   await page.getByLabel('Select: Report 60.').click({ modifiers: ['Shift'] });
@@ -189,7 +198,7 @@ async function stayInBackground(page: Page, demo: Demo): Promise<void> {
   const setHidden = (value: boolean) =>
     page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${value}, configurable: true });
       document.dispatchEvent(new Event('visibilitychange'))`);
-  await folder(page, 'Reports, 4 unread').click();
+  await openFolder(folder(page, 'Reports, 4 unread'));
   await row(page, 'To the remaining tab').waitFor();
   await setHidden(true);
   const queries: string[] = [];
@@ -204,7 +213,7 @@ async function stayInBackground(page: Page, demo: Demo): Promise<void> {
 }
 
 async function readShared(page: Page): Promise<void> {
-  await folder(page, 'Team, 1 unread').click();
+  await openFolder(folder(page, 'Team, 1 unread'));
   await row(page, 'Holiday plan').click();
   await page.getByRole('heading', { name: 'Holiday plan' }).waitFor();
   await shows(page, 'Read-only');
@@ -220,7 +229,7 @@ async function usePhone(page: Page): Promise<void> {
   await page.emulateMedia({ colorScheme: 'dark' });
   await button(page, 'Ordner').click();
   await checkView(page, 'german-folders');
-  await folder(page, 'Posteingang').click();
+  await openFolder(folder(page, 'Posteingang'));
   await row(page, 'Invoice').click();
   await row(page, 'Contract').waitFor({ state: 'hidden' });
   await button(page, 'Archivieren').click();

@@ -6,7 +6,7 @@ import { waitFor } from '../../support/wait.ts';
 import { post } from '../../support/webmail/collections.ts';
 import { type Device, onBothDevices } from '../../support/webmail/devices.ts';
 import { fillMailbox, PICTURE } from '../../support/webmail/sample-mail.ts';
-import { logIn, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
+import { logIn, openFolder, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
 import { composerOf, paste, press, startMessage, untilStored } from '../../support/webmail/writing.ts';
 
 const QUESTIONS = `<style><!-- p.MsoNormal {margin:0cm; font-family:"Calibri",sans-serif} .warn {color:#c00000}
@@ -208,7 +208,7 @@ async function sendLater(device: Device, demo: Demo): Promise<void> {
   await untilStored(demo, user, 'Next week', ['Drafts']);
   await schedule();
   if (isPhone) await press(page, 'Folders');
-  await page.getByRole('link', { name: /^Sent/ }).click();
+  await openFolder(page.getByRole('link', { name: /^Sent/ }));
   await open('Next week');
   await page.getByRole('article').getByText('Will be sent on').waitFor();
   await check('scheduled');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { HANG_LIMIT_MS } from '../../../src/base/testing/hang-limit.ts';
 import { barriers } from '../console-page.ts';
 import type { Demo } from '../demo.ts';
@@ -50,6 +50,17 @@ export async function logIn(page: Page, demo: Demo, user = USER, fragment = ''):
   await page.getByLabel('Password', { exact: true }).fill('demo');
   await page.getByRole('button', { name: 'Log in', exact: true }).click();
   await page.locator('main.login').waitFor({ state: 'detached' });
+}
+
+/**
+ * Opens a folder or an address book. The browser reports the new address only after the click has returned, and until
+ * then the page shows the rows of the previous one.
+ */
+export async function openFolder(link: Locator): Promise<void> {
+  const href = await link.getAttribute('href');
+  await link.click();
+  // A phone has closed the sidebar by then.
+  await link.page().locator(`.folder a[href="${href}"][aria-current=page]`).first().waitFor({ state: 'attached' });
 }
 
 async function screenshot(page: Page, name: string): Promise<void> {
