@@ -39,8 +39,8 @@ export const ADDRESS = 'anna@example.test';
 const STORAGE_GROUP = 'sg01';
 const NODES = ['node1', 'node2'];
 const STEP_MS = 10;
-/** How Node names file operations in progress on its pool. */
-const FILE_REQUESTS = /^(?:FSReq|CloseReq)/;
+/** How Node names file operations in progress on its pool, and callbacks for the next turn. */
+const LOOP_WORK = /^(?:FSReq|CloseReq|Immediate)/;
 
 const granted = () => Promise.resolve('changed' as const);
 const requests: CopyRequests = {
@@ -67,6 +67,8 @@ export class ClusterInProcess {
   readonly #onFrame: (from: string, to: string) => void;
   /** Called in reverse order. */
   readonly #closers: (() => unknown)[] = [() => rmSync(this.#folder, { recursive: true })];
+  /** Requests to the log and checkpoint threads that have no reply yet. */
+  readonly #threadWork = new Set<Promise<unknown>>();
   #store: MailStore | undefined;
   #mailboxId = 0;
 
@@ -105,17 +107,46 @@ export class ClusterInProcess {
   /** Fires the timers that fall due. The work that they start has ended before each further step. */
   async advance(durationMs: number): Promise<void> {
     for (let passedMs = 0; passedMs < durationMs; passedMs += STEP_MS) {
-      await untilQuiet();
+      await this.#untilQuiet();
       await this.#time.advance(STEP_MS);
     }
-    await untilQuiet();
+    await this.#untilQuiet();
   }
 
   async #advanceUntil(work: unknown): Promise<void> {
     const pending = Symbol('pending');
-    await untilQuiet();
+    await this.#untilQuiet();
     while ((await Promise.race([Promise.resolve(work), Promise.resolve(pending)])) === pending)
       await this.advance(STEP_MS);
+  }
+
+  /** Resolves when no thread or file operation is in progress and nothing waits for the next turn of the event loop. */
+  async #untilQuiet(): Promise<void> {
+    do {
+      await Promise.allSettled(this.#threadWork);
+      await yieldTurn();
+    } while (this.#threadWork.size > 0 || process.getActiveResourcesInfo().some((kind) => LOOP_WORK.test(kind)));
+  }
+
+  /** Node does not list a thread's work. If the clock advanced during it, timers would follow the disk's speed. */
+  #storageIn(folder: string): CopyFolder {
+    const noted =
+      <Values extends unknown[], Result>(call: (...values: Values) => Promise<Result>) =>
+      (...values: Values): Promise<Result> => {
+        const work = call(...values).finally(() => this.#threadWork.delete(work));
+        this.#threadWork.add(work);
+        return work;
+      };
+    const storage = new CopyFolder(folder, takeSnapshot);
+    const openDevice = storage.openDevice.bind(storage);
+    storage.checkpointDatabase = noted(storage.checkpointDatabase.bind(storage));
+    storage.openDevice = () => {
+      const device = openDevice();
+      device.append = noted(device.append.bind(device));
+      device.rename = noted(device.rename.bind(device));
+      return device;
+    };
+    return storage;
   }
 
   #networkOf(host: string): Network {
@@ -163,7 +194,7 @@ export class ClusterInProcess {
 
   async #openCopy(host: string): Promise<AssembledCopy> {
     const parts = { ...this.#partsOf(host), yieldTurn };
-    const storage = new CopyFolder(parts.folder, takeSnapshot);
+    const storage = this.#storageIn(parts.folder);
     const assembled = new AssembledCopy({
       ...parts,
       ...defaultTiming,
@@ -197,7 +228,7 @@ export class ClusterInProcess {
 
   async #startHub(): Promise<void> {
     const parts = this.#partsOf('hub');
-    const queue = new CopyFolder(parts.folder, takeSnapshot);
+    const queue = this.#storageIn(parts.folder);
     const device = queue.openDevice();
     const { log } = await TransactionLog.open({ ...parts, disk: queue.disk, device, folder: '', ifMissing: 'empty' });
     const hub = await startHub({
@@ -218,10 +249,4 @@ export class ClusterInProcess {
       () => hub.close(),
     );
   }
-}
-
-/** Resolves when no file operation is in progress and nothing waits for the next turn of the event loop. */
-async function untilQuiet(): Promise<void> {
-  do await yieldTurn();
-  while (process.getActiveResourcesInfo().some((kind) => kind === 'Immediate' || FILE_REQUESTS.test(kind)));
 }
