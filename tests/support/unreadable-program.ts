@@ -21,6 +21,7 @@ import { takeSnapshot } from '../../src/store/snapshot.ts';
 import { StorageGroup } from '../../src/store/storage-group.ts';
 import { makeCopy } from '../../src/tools/eseutil/testing/copy-fixture.ts';
 import { orderFault } from './faulty-disk.ts';
+import { waitFor } from './wait.ts';
 
 const GROUP = 'First Storage Group';
 const HOSTS = ['node1', 'node2'];
@@ -129,8 +130,7 @@ class UnreadableCopy {
 }
 
 async function until(isSo: () => boolean): Promise<void> {
-  for (let attempt = 0; attempt < 500 && !isSo(); attempt++) await new Promise((resolve) => setTimeout(resolve, 10));
-  assert.ok(isSo());
+  await waitFor(String(isSo), async () => isSo() || undefined);
 }
 
 const cases: Readonly<Record<string, (copy: UnreadableCopy) => Promise<void>>> = {

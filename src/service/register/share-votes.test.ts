@@ -2,10 +2,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { silentLogger } from '../../base/logger.ts';
+import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { acceptorPortSuite } from '../../cluster/testing/acceptor.port-suite.ts';
 import { acceptorFrom } from '../../cluster/votes/acceptor.ts';
@@ -64,13 +67,20 @@ test('share votes: a share has blocked its process for the hang limit: requests 
   const peek = () => own.ask({ name: 'share', clusterId: 'cluster-1', path, request: { kind: 'peek', identity } });
   await peek();
   await peek();
-  execFileSync('mkfifo', [join(path, 'state-000000000001')]);
+  const pipe = join(path, 'state-000000000001');
+  execFileSync('mkfifo', [pipe]);
   let isRefused = false;
-  for (let step = 0; step < 200 && !isRefused; step++) {
-    peek().catch((error: Error) => {
+  const ask = (): void =>
+    void peek().catch((error: Error) => {
       isRefused ||= error.message.includes('it hangs');
     });
+  ask();
+  // This returns when the process has opened the pipe. It then waits for data that never comes.
+  await using _writer = await open(pipe, 'w');
+  // The watchdog does not count time in which the process waits for a processor, so no number of steps is sure to do.
+  for (const limit = AbortSignal.timeout(HANG_LIMIT_MS); !isRefused; limit.throwIfAborted()) {
     await clock.advance(100);
+    ask();
+    await nextTurn();
   }
-  assert.ok(isRefused);
 });
