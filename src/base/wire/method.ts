@@ -94,7 +94,7 @@ export async function call<Q, A>(
   const { name, level } = method;
   let body: Buffer | undefined;
   try {
-    body = await peer.ask(name, method.request.encode(request), timeoutMs);
+    body = await send(peer, method, request, timeoutMs);
     return method.response.decode(body);
   } catch (cause) {
     if (isProblem(cause, 'UnknownMethod') && level !== undefined) {
@@ -105,6 +105,11 @@ export async function call<Q, A>(
     const message = `Cannot understand the answer to ${name}. ${cause.message}. The hosts may run different versions.`;
     throw new Problem('AnswerInvalid', message, { cause });
   }
+}
+
+/** In `call` itself, the encoded request would keep its part of Node's buffer pool until the response. */
+function send<Q>(peer: Peer, method: Method<Q>, request: Q, timeoutMs: number): Promise<Buffer> {
+  return peer.ask(method.name, method.request.encode(request), timeoutMs);
 }
 
 /** A method with its implementation, which gets the request and the dependencies `P`. */
@@ -128,11 +133,13 @@ export function handlersOf<P>(
 ): Record<string, RpcHandler> {
   const handlerOf =
     ({ method, carryOut }: MethodHandler<P>): RpcHandler =>
-    async (body, caller) => {
-      const refusal = gate({ caller, service: method.name, roles: method.callers });
-      if (refusal !== undefined) throw refusal;
-      const parts = partsFor(caller);
-      return method.response.encode(await carryOut(method.request.decode(body), parts));
-    };
+    (body, caller) =>
+      // An async function would keep the body until the response.
+      Promise.try(() => {
+        const refusal = gate({ caller, service: method.name, roles: method.callers });
+        if (refusal !== undefined) throw refusal;
+        const parts = partsFor(caller);
+        return carryOut(method.request.decode(body), parts);
+      }).then(method.response.encode);
   return Object.fromEntries(handlers.map((each) => [each.method.name, handlerOf(each)]));
 }

@@ -123,7 +123,9 @@ export class Rpc {
       if (notice !== undefined && Object.hasOwn(notice, method)) notice[method]?.(body);
       return;
     }
-    void this.#answer(id, method, body, frame);
+    // A request may wait for minutes. Its frame is a part of a large buffer, which must not stay for that long.
+    const response = Promise.try(() => this.#handlerOf(method)(body, this.channel.remoteHost));
+    void this.#answer(id, method, response, this.#options.keepNothing?.includes(method) ? frame : undefined);
   }
 
   #onAnswer(kind: number, id: number, body: Buffer): void {
@@ -137,15 +139,17 @@ export class Rpc {
     else request.answer.reject(decodeProblem(body));
   }
 
-  async #answer(id: number, method: string, body: Buffer, frame: Buffer): Promise<void> {
+  #handlerOf(method: string): RpcHandler {
+    const handlers = this.#options.handlers;
+    const handler = handlers !== undefined && Object.hasOwn(handlers, method) ? handlers[method] : undefined;
+    if (handler !== undefined) return handler;
+    throw new Problem('UnknownMethod', `Cannot answer ${method}: this endpoint does not know it`);
+  }
+
+  async #answer(id: number, method: string, response: Promise<Uint8Array>, lent: Buffer | undefined): Promise<void> {
     try {
-      const handlers = this.#options.handlers;
-      const handler = handlers !== undefined && Object.hasOwn(handlers, method) ? handlers[method] : undefined;
-      if (handler === undefined)
-        throw new Problem('UnknownMethod', `Cannot answer ${method}: this endpoint does not know it`);
-      const response = await handler(body, this.channel.remoteHost);
-      this.#send(encodeFrame(KIND_RESPONSE, id, undefined, response));
-      if (this.#options.keepNothing?.includes(method) === true) this.channel.giveBack?.(frame);
+      this.#send(encodeFrame(KIND_RESPONSE, id, undefined, await response));
+      if (lent !== undefined) this.channel.giveBack?.(lent);
     } catch (error) {
       if (!isProblem(error)) this.#options.onInternalError?.(method, error);
       this.#send(encodeFrame(KIND_PROBLEM, id, undefined, encodeProblem(error)));
