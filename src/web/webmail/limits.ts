@@ -17,6 +17,8 @@ export const limits = {
   /** The idle connections that a browser keeps to a host besides the event stream, and for how long they stay open. */
   pooledConnections: 5,
   pooledMs: 12_000,
+  /** After the loss of the event stream, a transfer without progress for this long is repeated. */
+  stalledMs: 3_000,
   /** RFC 8620 suggests that servers allow at least four. */
   concurrentRequests: 4,
   /** Shared accounts may be in a storage group that is down. Their requests must not block the user's own. */

@@ -33,8 +33,8 @@ export class Connection {
   /** The requests that are being retried or are slow, by their idempotency keys. */
   readonly delayed = new Value<ReadonlyMap<string, Delay>>(new Map());
   readonly ports: ConnectionPorts;
-  /** The attempts under way, each with the time of its last progress. */
-  readonly #attempts = new Map<AbortController, number>();
+  /** The attempts under way. Only transfers report progress. */
+  readonly #attempts = new Map<AbortController, { readonly startMs: number; progressCount: number }>();
   /** When the latest attempts succeeded. Each may have left an idle connection in the browser's pool. */
   #succeededMs: readonly number[] = [];
 
@@ -72,7 +72,7 @@ export class Connection {
     }
   }
 
-  /** Runs one attempt of `withRetries`. It is aborted after a long time without progress, or by `giveUpIdleSince`. */
+  /** Runs one attempt of `withRetries`. It is aborted after a long time without progress, or by `giveUpBefore`. */
   async attempt<T>({ signal }: RetryOptions, work: Work<T>): Promise<T> {
     const { clock } = this.ports;
     const given = new AbortController();
@@ -80,11 +80,12 @@ export class Connection {
       signal: signal ? AbortSignal.any([signal, given.signal]) : given.signal,
       idleMs: limits.attemptMs,
     };
-    this.#attempts.set(given, clock.wallMs());
+    const state = { startMs: clock.wallMs(), progressCount: 0 };
+    this.#attempts.set(given, state);
     try {
       const result = await withIdleTimeout(options, (ending, onProgress) =>
         work(ending, () => {
-          this.#attempts.set(given, clock.wallMs());
+          state.progressCount++;
           onProgress();
         }),
       );
@@ -95,9 +96,17 @@ export class Connection {
     }
   }
 
-  /** Aborts the attempts that have made no progress since this time, so that they are repeated. */
-  giveUpIdleSince(timeMs: number): void {
-    for (const [attempt, progressMs] of this.#attempts) if (progressMs < timeMs) attempt.abort();
+  /**
+   * Aborts the attempts that began before this time, so that they are repeated. A transfer must have stalled too: on a
+   * slow link, it may itself have delayed the pings.
+   */
+  giveUpBefore(timeMs: number): void {
+    for (const [attempt, state] of this.#attempts) {
+      const { startMs, progressCount } = state;
+      if (startMs >= timeMs) continue;
+      if (progressCount === 0) attempt.abort();
+      else this.ports.clock.after(limits.stalledMs, () => state.progressCount === progressCount && attempt.abort());
+    }
   }
 
   /** How many idle connections the browser may have had at this time, and would still use if the server died then. */

@@ -46,7 +46,7 @@ async function start(t: TestContext) {
     silenceMs,
     open: (headers, signal) => receive(streams, headers, signal),
     onChange: (...change) => changes.push(change),
-    onLoss: (timeMs) => connection.giveUpIdleSince(timeMs),
+    onLoss: (timeMs) => connection.giveUpBefore(timeMs),
   });
   t.after(() => stream.close());
   const request = () =>
@@ -94,6 +94,21 @@ test('webmail stream: silence after requests: passes over each idle connection w
   assert.deepEqual(aborted(), [false, true, true, false]);
   await clock.advance(30_000);
   assert.equal(streams[3]!.signal.aborted, false);
+});
+
+test('webmail stream: silence during transfers: only the one that has stalled is given up', async (t) => {
+  const { clock, connection } = await start(t);
+  const transfers: { signal: AbortSignal; onProgress: () => void }[] = [];
+  const end = Promise.withResolvers<void>();
+  t.after(() => end.resolve());
+  for (let count = 0; count < 2; count++)
+    void connection.attempt({}, (signal, onProgress) => {
+      transfers.push({ signal, onProgress });
+      onProgress();
+      return end.promise;
+    });
+  for (let second = 0; second < 10; second++) await clock.advance(1_000).then(transfers[0]!.onProgress);
+  assert.deepEqual([transfers[0]!.signal.aborted, transfers[1]!.signal.aborted], [false, true]);
 });
 
 test('webmail stream: an overloaded server is silent: gets few attempts, and the old stream is kept', async (t) => {

@@ -21,7 +21,7 @@ export interface StreamOptions {
   readonly silenceMs: number;
   /** `isComplete`: the event has all states that the server pushes. */
   readonly onChange: (changed: ChangedStates, isComplete: boolean) => void;
-  /** Requests that have been idle since this time are probably on dead connections. */
+  /** Requests from before this time are probably on dead connections. */
   readonly onLoss: (timeMs: number) => void;
 }
 

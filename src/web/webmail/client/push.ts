@@ -23,7 +23,7 @@ export function listenInOneTab(onChange: OnChange): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const receive = (message: Message): void => {
     if ('changed' in message) onChange(message.changed, message.isComplete);
-    else if ('lossMs' in message) connection.giveUpIdleSince(message.lossMs);
+    else if ('lossMs' in message) connection.giveUpBefore(message.lossMs);
     else if (!document.hidden) request(true);
   };
   const announce = (message: Message): void => {
