@@ -54,7 +54,7 @@ import { openRole, type RoleParts } from './role-parts.ts';
 
 /** Problem('PortInUse' | 'LogDamaged' | ...) */
 export async function runHub(dataFolder: string): Promise<void> {
-  const parts = openRole(dataFolder, 'hub');
+  const parts = await openRole(dataFolder, 'hub');
   const { config, clients, logger, traffic, certificate } = parts;
   await takeFolder({ folder: hostFiles.queues(dataFolder), dataFolder, clock: machineClock, logger });
   const queues = queuesOf(dataFolder, parts);

@@ -1,11 +1,13 @@
 /** The parts that the hub's and the access role's processes have in common, built from the host's configuration. */
 
+import { existsSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { join } from 'node:path';
 import { descriptionMethods, hostMethods } from '../admin/host-methods.ts';
 import { assert } from '../base/assert.ts';
 import type { Logger } from '../base/logger.ts';
 import { temporaryProblem } from '../base/problem.ts';
+import { type SharedState, unshared } from '../base/shared/shared-state.ts';
 import { Admission } from '../base/wire/admission.ts';
 import type { Network } from '../base/wire/network.ts';
 import { CopyFinder } from '../copy-api/client/copy-finder.ts';
@@ -19,6 +21,7 @@ import { type Identity, identityFolders } from '../platform/certificates/identit
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import type { ClientPorts, HostConfig } from '../platform/config/config.ts';
+import { MAX_ACCESS_PROCESSES } from '../platform/config/config.ts';
 import { copiesIn } from '../platform/network/channels/endpoints.ts';
 import { LocalSockets } from '../platform/network/channels/local-sockets.ts';
 import type { TlsNetwork } from '../platform/network/channels/tls-network.ts';
@@ -27,6 +30,7 @@ import { ProxiedConnections } from '../platform/network/proxied-connections.ts';
 import { tuneGarbageCollection } from '../platform/process/gc-tuning.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import { pinoLogger } from '../platform/process/pino-logger.ts';
+import { type SiblingPlace, takeSiblingPlace } from '../platform/shared/shared-folder.ts';
 import { countedLogins } from '../processes/access/counted-logins.ts';
 import { LastLogins } from '../processes/access/last-logins.ts';
 import { OpenSessions } from '../processes/access/open-sessions.ts';
@@ -47,6 +51,9 @@ export interface RoleParts {
   readonly config: HostConfig;
   readonly clients: ClientPorts;
   readonly logger: Logger;
+  /** Undefined if it is the host's only process of its role. */
+  readonly place: SiblingPlace | undefined;
+  readonly sharedState: SharedState;
   readonly network: TlsNetwork;
   /** Like `network`, but reaches this host's own copies over local sockets. */
   readonly copies: Network;
@@ -74,13 +81,12 @@ export interface RoleParts {
   readonly prepareForUsers: (server: Server) => void;
 }
 
-export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts {
+export async function openRole(dataFolder: string, role: 'hub' | 'access'): Promise<RoleParts> {
   tuneGarbageCollection(role);
   const config = loadAgreedConfig(dataFolder);
   const { clients } = config;
   assert(clients !== undefined, `A host with the role ${role} has ports for clients`);
-  const logger = pinoLogger({ host: config.host, role });
-  endOnInternalError(logger);
+  const { logger, place, sharedState } = await joinSiblings(config.host, role);
   const network = openHostNetwork({
     config,
     dataFolder,
@@ -92,7 +98,7 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   const groups = findGroups(dataFolder, { config, network, copies, logger });
   const { finders, catchUp } = groups;
   const bindsIn = role === 'hub' ? config.acceptedDomains : undefined;
-  const people = new OrganisationDirectory({ finders, bindsIn, clock: machineClock, logger });
+  const people = new OrganisationDirectory({ finders, bindsIn, sharedState, clock: machineClock, logger });
   people.start();
   const imap = localSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock);
   const domainLimits = localSettings(hostFiles.domainLimits(dataFolder), {}, machineClock);
@@ -106,6 +112,7 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
       return config.acceptedDomains[0];
     },
     checkImported: checkInThread,
+    sharedState,
     loginKey: watchDerivedKey(dataFolder, 'logins', logger),
     wantsScram: () => wantsScram(imap(), people),
     requiresSecondFactor: () => accountPolicy().requiresSecondFactor,
@@ -114,17 +121,17 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
     logger,
   });
   groups.follow({ onAdded: (finder) => authenticator.onStorageGroup(finder) });
-  const place = { folder: join(dataFolder, identityFolders.clients), clock: machineClock, logger };
-  const certificate = readClientCertificate(place);
+  const certificates = { folder: join(dataFolder, identityFolders.clients), clock: machineClock, logger };
+  const certificate = readClientCertificate(certificates);
   const watchCertificate: RoleParts['watchCertificate'] = (onRenewed) =>
-    watchClientCertificate({ ...place, shown: certificate, onRenewed });
-  const logins = loginParts(authenticator, hostFiles.lastLogins(dataFolder, role), logger);
+    watchClientCertificate({ ...certificates, shown: certificate, onRenewed });
+  const logins = loginParts(authenticator, lastLoginFiles(dataFolder, role, place), logger);
   const report = (): RoleReport => ({
     traffic: logins.traffic.report(),
     ...(people.fault !== undefined && { directoryFault: people.fault, entryFault: people.entryFault ?? null }),
     lost: finders.filter((finder) => finder.active() === undefined).map((finder) => finder.storageGroup),
   });
-  const common = { config, clients, logger, network, copies, groups, people, ...logins };
+  const common = { config, clients, logger, place, sharedState, network, copies, groups, people, ...logins };
   return {
     ...common,
     ...internetParts(dataFolder, logger),
@@ -135,8 +142,25 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   };
 }
 
-function loginParts(authenticator: Authenticator, path: string, logger: Logger) {
-  const lastLogins = new LastLogins({ path, clock: machineClock, logger });
+async function joinSiblings(host: string, role: string): Promise<Pick<RoleParts, 'logger' | 'place' | 'sharedState'>> {
+  const place = takeSiblingPlace();
+  const logger = pinoLogger({ host, role, ...(place && { accessProcess: place.index + 1 }) });
+  endOnInternalError(logger);
+  if (place === undefined) return { logger, place, sharedState: unshared };
+  const { openSharedState } = await import('../platform/shared/open-shared-state.ts');
+  return { logger, place, sharedState: await openSharedState(place, machineClock, logger) };
+}
+
+/** The first process takes over the files of siblings that the host no longer runs. */
+function lastLoginFiles(dataFolder: string, role: string, place: SiblingPlace | undefined) {
+  const { index = 0, count = 1 } = place ?? {};
+  const pathOf = (each: number) => hostFiles.lastLogins(dataFolder, each === 0 ? role : `${role}-${each + 1}`);
+  const all = Array.from({ length: index === 0 ? MAX_ACCESS_PROCESSES : 0 }, (_, each) => pathOf(each));
+  return { path: pathOf(index), inherited: all.slice(count).filter((path) => existsSync(path)) };
+}
+
+function loginParts(authenticator: Authenticator, files: ReturnType<typeof lastLoginFiles>, logger: Logger) {
+  const lastLogins = new LastLogins({ ...files, clock: machineClock, logger });
   const sessions = new OpenSessions(authenticator, machineClock);
   const counts = { authenticator, traffic: new RoleTraffic(), lastLogins, sessions };
   return { ...counts, loginsBy: (protocol: LoginProtocol) => countedLogins(counts, protocol) };

@@ -39,6 +39,7 @@ export interface DemoStart {
   readonly copies?: number;
   /** Without it people come in at the hub only: most stories need no more, and begin sooner. */
   readonly frontEnds?: 'all';
+  readonly accessProcesses?: number;
   readonly topology?: 'ccr' | 'lcr' | 'scc' | 'scr';
   /** Another installation than this tree's. */
   readonly program?: string;
@@ -89,6 +90,7 @@ export class Demo {
     if (nodes !== undefined) options.push('--nodes', `${nodes}`);
     if (start.storageGroups !== undefined) options.push('--groups', `${start.storageGroups}`);
     if (start.copies !== undefined) options.push('--copies', `${start.copies}`);
+    if (start.accessProcesses !== undefined) options.push('--access-processes', `${start.accessProcesses}`);
     if (topology !== undefined) options.push('--topology', topology);
     if (start.frontEnds === undefined) options.push('--doors', 'hub');
     const env = { ...process.env, ...start.env };

@@ -58,6 +58,10 @@ export class LineSocket {
     });
   }
 
+  get localPort(): number | undefined {
+    return this.#socket.localPort;
+  }
+
   /** Handed to the system; whether it arrives, only an answer tells. */
   write(bytes: string | Uint8Array): void {
     if (this.#end !== undefined) throw this.#end;

@@ -8,6 +8,10 @@ export type Role = 'host' | 'copy' | 'hub' | 'access' | 'share' | 'jobs' | 'keep
  * Undefined: none runs now.
  */
 export function processOf(group: number, role: Role, storageGroup?: string): number | undefined {
+  return processesOf(group, role, storageGroup)[0];
+}
+
+export function processesOf(group: number, role: Role, storageGroup?: string): readonly number[] {
   const isIt = (id: string): boolean => {
     try {
       const stat = readFileSync(`/proc/${id}/stat`, 'latin1');
@@ -20,8 +24,9 @@ export function processOf(group: number, role: Role, storageGroup?: string): num
       return false; // it has ended
     }
   };
-  const found = readdirSync('/proc').find((name) => /^\d+$/.test(name) && isIt(name));
-  return found === undefined ? undefined : Number(found);
+  return readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name) && isIt(name))
+    .map(Number);
 }
 
 /** SIGSTOP. Returns what lets it go on, if its service has not ended it by then. */

@@ -12,12 +12,12 @@ export function connectionsTo(address: string): number {
   }).length;
 }
 
-/** The local ports of a process's IPv4 sockets. */
-export function portsOfProcess(id: number): ReadonlySet<number> {
+/** The ports at one end of a process's IPv4 sockets. */
+export function portsOfProcess(id: number, end: 'local' | 'remote' = 'local'): ReadonlySet<number> {
   const sockets = new Set(readdirSync(`/proc/${id}/fd`).map((name) => linkOf(`/proc/${id}/fd/${name}`)));
   const lines = readFileSync('/proc/net/tcp', 'latin1').split('\n').slice(1);
   const own = lines.map((line) => line.trim().split(/\s+/)).filter((fields) => sockets.has(`socket:[${fields[9]}]`));
-  return new Set(own.map(([, local = '']) => Number.parseInt(local.slice(9), 16)));
+  return new Set(own.map(([, local = '', remote = '']) => Number.parseInt({ local, remote }[end].slice(9), 16)));
 }
 
 /** undefined: it was closed meanwhile. */

@@ -7,6 +7,8 @@ import tls from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import type { Counts } from '../../base/shared/counts.ts';
+import { type SharingOptions, unshared } from '../../base/shared/shared-state.ts';
 import type { Admission } from '../../base/wire/admission.ts';
 import { ConnectionLimiter, type ConnectionLimits } from '../../base/wire/connection-limiter.ts';
 import { type Listen, type ListenPlace, listenAt } from '../../base/wire/listen.ts';
@@ -24,8 +26,9 @@ const MAX_REFUSALS = 50;
 const REFUSAL_MS = 5_000;
 const TOO_MANY_CONNECTIONS = 'Too many connections, try again later';
 const LOG_EVERY_MS = 60_000;
+const ALL = 'all';
 
-export interface FrontOptions {
+export interface FrontOptions extends SharingOptions {
   readonly protocol: FrontProtocol;
   readonly listeners: readonly { readonly address: string; readonly port: number; readonly implicitTls: boolean }[];
   /** Both in PEM format. */
@@ -60,11 +63,12 @@ export interface Front {
 
 /** Rejects with the system's error when a port cannot be bound. */
 export async function startFront(options: FrontOptions): Promise<Front> {
-  const clients = new ClientSet(options);
+  const { sharedState = unshared, protocol } = options;
+  const clients = new ClientSet(options, sharedState.counts(`${protocol.name} connections`));
   const shared = {
     ...options,
     lanes: new CopyLanes(options.network, options.clock),
-    unanswered: new ReplayBudget(),
+    unanswered: new ReplayBudget(sharedState.counts(`${protocol.name} unanswered`)),
     reading: new ReadScheduler(options.clock),
   };
   let secureContext = contextOf(options.certificate);
@@ -77,7 +81,7 @@ export async function startFront(options: FrontOptions): Promise<Front> {
   const ports: number[] = [];
   const listenAlso: Front['listenAlso'] = async ({ address, port, implicitTls }) => {
     const server = net.createServer({ pauseOnConnect: false }, (socket) => {
-      if (clients.hasRoomFor(socket))
+      if (clients.takePlace(socket))
         clients.add(socket, new ClientConnection({ ...shared, socket, implicitTls, secureContext }));
       else clients.refuse(socket, implicitTls ? secureContext : undefined);
     });
@@ -113,14 +117,16 @@ async function open(server: net.Server, place: ListenPlace, options: FrontOption
 class ClientSet {
   readonly #options: FrontOptions;
   readonly #clients = new Map<net.Socket, ClientConnection>();
-  readonly #countByAddress = new Map<string, number>();
+  /** By address, and `ALL`. */
+  readonly #counts: Counts;
   readonly #limiter: ConnectionLimiter;
   #refusals = 0;
   #refusedSinceLogged = 0;
   #nextLogMs = 0;
 
-  constructor(options: FrontOptions) {
+  constructor(options: FrontOptions, counts: Counts) {
     this.#options = options;
+    this.#counts = counts;
     this.#limiter = new ConnectionLimiter(options.limits);
   }
 
@@ -128,16 +134,20 @@ class ClientSet {
     return this.#clients.size;
   }
 
-  hasRoomFor({ remoteAddress = '' }: net.Socket): boolean {
-    const ofAddress = this.#countByAddress.get(remoteAddress) ?? 0;
-    return this.#clients.size < this.#limiter.maxConnections && this.#limiter.hasRoomFrom(remoteAddress, ofAddress);
+  /** Counts the connection until it closes. False if it exceeds a limit of the host. */
+  takePlace(socket: net.Socket): boolean {
+    const address = socket.remoteAddress ?? '';
+    const limiter = this.#limiter;
+    if (!this.#counts.takeAll([address, limiter.maxFrom(address)], [ALL, limiter.maxConnections])) return false;
+    socket.once('close', () => {
+      this.#clients.delete(socket);
+      this.#counts.release(address, ALL);
+    });
+    return true;
   }
 
   add(socket: net.Socket, connection: ClientConnection): void {
-    const address = socket.remoteAddress ?? '';
-    this.#countByAddress.set(address, (this.#countByAddress.get(address) ?? 0) + 1);
     this.#clients.set(socket, connection);
-    socket.once('close', () => this.#leave(socket, address));
   }
 
   /** `secureContext` is given if the client uses implicit TLS. */
@@ -162,7 +172,7 @@ class ClientSet {
     const { clock, logger, protocol } = this.#options;
     this.#refusedSinceLogged += 1;
     if (clock.monotonicMs() < this.#nextLogMs) return;
-    const facts = { refused: this.#refusedSinceLogged, lastFrom: remoteAddress, connections: this.#clients.size };
+    const facts = { refused: this.#refusedSinceLogged, lastFrom: remoteAddress, connections: this.#counts.total(ALL) };
     logger.warn(
       facts,
       `${protocol.name}: connections were refused. ${protocol.settingsCommand} sets the connection limits`,
@@ -176,12 +186,5 @@ class ClientSet {
       connection.close('the service stops');
       socket.destroySoon();
     }
-  }
-
-  #leave(socket: net.Socket, address: string): void {
-    this.#clients.delete(socket);
-    const left = (this.#countByAddress.get(address) ?? 1) - 1;
-    if (left === 0) this.#countByAddress.delete(address);
-    else this.#countByAddress.set(address, left);
   }
 }

@@ -3,6 +3,8 @@
  * Each client has a small allowance. Larger input, such as an upload, draws on a budget that the whole front end
  * shares. If the budget is exhausted, the input is dropped and a failover closes that connection.
  */
+
+import { Counts } from '../../base/shared/counts.ts';
 import { KIB, MIB } from '../../base/units.ts';
 
 export const replayLimits = {
@@ -15,16 +17,20 @@ export const replayLimits = {
 
 /** Shared by all connections of a front end. */
 export class ReplayBudget {
-  #bytes = 0;
+  readonly #counts: Counts;
+
+  constructor(counts = new Counts()) {
+    this.#counts = counts;
+  }
 
   get bytes(): number {
-    return this.#bytes;
+    return this.#counts.total('bytes');
   }
 
   /** A negative `change` releases bytes. Returns false, and takes nothing, if the budget would be exceeded. */
   take(change: number): boolean {
-    if (change > 0 && this.#bytes + change > replayLimits.sharedBytes) return false;
-    this.#bytes += change;
+    if (change > 0) return this.#counts.take('bytes', replayLimits.sharedBytes, change);
+    if (change < 0) this.#counts.add('bytes', change);
     return true;
   }
 }

@@ -27,6 +27,12 @@ export class ConnectionLimiter {
     return this.#limits().maxConnections;
   }
 
+  /** Infinite for a trusted address. */
+  maxFrom(remoteAddress: string): number {
+    const isTrusted = this.hasRoomFrom(remoteAddress, Number.POSITIVE_INFINITY);
+    return isTrusted ? Number.POSITIVE_INFINITY : this.#limits().maxConnectionsPerAddress;
+  }
+
   /** `present` is the number of open connections from this address. */
   hasRoomFrom(remoteAddress: string, present: number): boolean {
     const { maxConnectionsPerAddress, trustedAddresses: entries } = this.#limits();

@@ -8,7 +8,10 @@ export interface ListenPlace {
 
 /** The part of Node's servers that is used here. */
 interface Server {
-  listen(options: { host: string; port: number; backlog: number; reusePort: boolean }, onListening: () => void): unknown;
+  listen(
+    options: { host: string; port: number; backlog: number; reusePort: boolean },
+    onListening: () => void,
+  ): unknown;
   once(event: 'error' | 'close', listener: (error: unknown) => void): unknown;
   off(event: 'error', listener: (error: unknown) => void): unknown;
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { memorySiblings } from '../../base/shared/testing/memory-siblings.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { parseCard } from '../../contacts/card.ts';
 import { contactOf } from '../../contacts/contact.ts';
@@ -108,4 +109,18 @@ test('address list: more entries than one response holds: all are listed', async
   Object.assign(limits, { entriesPerTurn: 2, entriesPerPage: 4 });
   for (let at = 0; at < 8; at++) await world.addUser(`user${at}@a.test`);
   assert.equal((await addresses()).length, 10);
+});
+
+test('address list: a sibling process has read a change: this one does not serve its older list', async (t) => {
+  const { world, clock, anna, ben } = await start(t);
+  const sibling = memorySiblings(clock);
+  const open = () => new AddressList({ finders: world.finders, clock, customers: () => ({}), sharedState: sibling() });
+  const early = open();
+  const before = await early.list(anna.user);
+  await rename(ben, { displayName: 'Benjamin' });
+  await clock.advance(1);
+  assert.equal((await early.list(anna.user)).tag, before.tag);
+  const after = await open().list(anna.user);
+  assert.notEqual(after.tag, before.tag);
+  assert.equal((await early.list(anna.user)).tag, after.tag);
 });

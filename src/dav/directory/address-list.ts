@@ -6,6 +6,7 @@ import { Coalescer } from '../../base/async/coalescer.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import { temporaryProblem } from '../../base/problem.ts';
+import { type SharedMap, type SharingOptions, unshared } from '../../base/shared/shared-state.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { tryActive } from '../../copy-api/client/try-active.ts';
 import { isGone, locateGuids } from '../../directory/guid-locator.ts';
@@ -16,7 +17,7 @@ import { type DavUser, davMethods } from '../protocol.ts';
 import { type AddressEntry, entryOf, tagOf } from './entries.ts';
 import { addressListLimits as limits } from './limits.ts';
 
-export interface AddressListOptions {
+export interface AddressListOptions extends SharingOptions {
   /** The caller mutates this array when a storage group is added or removed. */
   readonly finders: readonly CopyFinder[];
   readonly clock: Clock;
@@ -43,6 +44,12 @@ interface CustomerList extends AddressListView {
   readonly sorted: readonly Known[];
 }
 
+interface Read {
+  /** Of all entries. */
+  readonly tag: string;
+  readonly endedMs: number;
+}
+
 type User = Pick<DavUser, 'address'>;
 
 export class AddressList {
@@ -56,9 +63,13 @@ export class AddressList {
   readonly #everRead = new Set<string>();
   #byDomain: ReadonlyMap<string, readonly Known[]> = new Map();
   #freshUntilMs: number | undefined;
+  #lastRead: Read | undefined;
+  /** The last read of any sibling process. A client that it has served must not get an older list from this one. */
+  readonly #latest: SharedMap<Read>;
 
   constructor(options: AddressListOptions) {
     this.#options = options;
+    this.#latest = (options.sharedState ?? unshared).map('address list read', 1);
   }
 
   /**
@@ -107,6 +118,8 @@ export class AddressList {
   }
 
   #isFresh(): boolean {
+    const [own, latest] = [this.#lastRead, this.#latest.get('')];
+    if (own && latest && latest.tag !== own.tag && latest.endedMs > own.endedMs) return false;
     return this.#options.clock.monotonicMs() < (this.#freshUntilMs ?? Number.NEGATIVE_INFINITY);
   }
 
@@ -126,7 +139,11 @@ export class AddressList {
     this.#lists.clear();
     for (const { storageGroup } of finders) if (!offline.has(storageGroup)) this.#everRead.add(storageGroup);
     const freshMs = Math.min(limits.minFreshMs + all.length * limits.freshMsPerEntry, limits.maxFreshMs);
-    this.#freshUntilMs = this.#options.clock.monotonicMs() + freshMs;
+    const endedMs = this.#options.clock.monotonicMs();
+    this.#freshUntilMs = endedMs + freshMs;
+    this.#lastRead = { tag: tagOf(all.flatMap(({ entry, isHidden }) => (isHidden ? [] : entry.etag))), endedMs };
+    // Siblings may have kept different entries of an offline storage group, and would then read in turns forever.
+    if (offline.size === 0) this.#latest.set('', this.#lastRead);
   }
 }
 

@@ -1,9 +1,9 @@
 /** What a front end does with calendars and address books for an authenticated user, without HTTP. */
 import { Semaphore } from '../../base/async/semaphore.ts';
-import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import { type SharedMap, type SharingOptions, unshared } from '../../base/shared/shared-state.ts';
 import { call, type Method, type RequestOf, type ResponseOf } from '../../base/wire/method.ts';
 import type { TimeRange } from '../../calendar/filter-schema.ts';
 import type { BusyPeriod } from '../../calendar/free-busy.ts';
@@ -27,7 +27,7 @@ import {
   type Target,
 } from '../protocol.ts';
 
-export interface DavClientOptions {
+export interface DavClientOptions extends SharingOptions {
   /** The caller mutates this array when a storage group is added or removed. */
   readonly finders: readonly CopyFinder[];
   readonly clock: Clock;
@@ -50,10 +50,11 @@ export class DavClient {
   readonly #options: DavClientOptions;
   readonly #router: MailboxRouter;
   /** The last list of shared collections, by user GUID and storage group. */
-  readonly #lastShared = new BoundedMap<string, Map<string, readonly ListedCollection[]>>(davLimits.cachedUsers);
+  readonly #lastShared: SharedMap<Map<string, readonly ListedCollection[]>>;
 
   constructor(options: DavClientOptions) {
     this.#options = options;
+    this.#lastShared = (options.sharedState ?? unshared).map('shared collections', davLimits.cachedUsers);
     this.#router = new MailboxRouter(
       options,
       () => new Problem('MailboxNotFound', 'Cannot open the mailbox: it does not exist, or you have no access to it.'),

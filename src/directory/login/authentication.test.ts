@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { memorySiblings } from '../../base/shared/testing/memory-siblings.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import { Copies, STORAGE_GROUP } from '../../mailbox/testing/copies.ts';
 import { MemoryStore } from '../../mailbox/testing/memory-store.ts';
@@ -274,4 +275,16 @@ test('authentication: the directory of people is away: who has a password here l
   );
   assert.equal((await login('anna@example.com', 'secret')).outcome, 'ok');
   assert.equal((await login('nologin@example.com', 'there')).outcome, 'unavailable');
+});
+
+test('authentication: a user connects to three sibling processes at once: her password is hashed once', async (t) => {
+  const { clock, copies } = await world();
+  const sibling = memorySiblings(clock);
+  const common = { loginKey: () => Buffer.alloc(32), clock, random, logger: silentLogger };
+  const all = [1, 2, 3].map(() => new Authenticator({ ...common, finders: [copies.finder()], sharedState: sibling() }));
+  await settle();
+  const hashes = t.mock.method(PasswordCheck.prototype, 'isRight').mock;
+  const request = { user: 'anna@example.com', password: 'secret', remoteAddress: '192.0.2.1' };
+  const results = await advanceLogins(clock, 1, Promise.all(all.map((each) => each.verify(request))));
+  assert.deepEqual([results.map(({ outcome }) => outcome), hashes.callCount()], [['ok', 'ok', 'ok'], 1]);
 });

@@ -14,6 +14,8 @@ import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import type { Counts } from '../../base/shared/counts.ts';
+import { type SharingOptions, unshared } from '../../base/shared/shared-state.ts';
 import { call } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
@@ -88,7 +90,10 @@ export const authenticationLimits = {
 /** Longer than any valid address. */
 const MAX_USER_CHARACTERS = 512;
 
-export interface AuthenticatorOptions extends KnownGroups, Pick<ImportedLoginsOptions, 'checkImported'> {
+export interface AuthenticatorOptions
+  extends KnownGroups,
+    Pick<ImportedLoginsOptions, 'checkImported'>,
+    SharingOptions {
   /** The domain for user names that have none. */
   readonly mainDomain?: string | undefined;
   /** The user directory. If absent, all passwords are local. */
@@ -118,24 +123,26 @@ export class Authenticator {
   readonly #options: AuthenticatorOptions;
   readonly #delays: FailureDelays;
   readonly #known: KnownLogins;
-  /** Concurrent logins with the same credentials share one password check. */
+  /** Concurrent logins with the same credentials share one password check, also with sibling processes. */
   readonly #checks = new SingleFlight<string, Checked>();
+  readonly #checking: Counts;
   readonly #passwords: PasswordCheck;
   readonly #imported: ImportedLogins;
   /** Kept outside the results, because those pass through code that should not see hashes. */
   readonly #held = new WeakMap<LoginResult, readonly HeldAccount[]>();
   readonly #addresses = new WeakMap<LoginResult, OwnAddresses>();
   /** A separate scheduler: a directory that hangs must not delay local logins. */
-  readonly #directoryTurns = new HashScheduler({
-    ...authenticationLimits,
-    maxConcurrentHashes: authenticationLimits.maxDirectoryChecks,
-    maxFirstHashes: authenticationLimits.maxDirectoryChecks,
-  });
+  readonly #directoryTurns: HashScheduler;
 
   constructor(options: AuthenticatorOptions) {
     this.#options = options;
-    this.#delays = new FailureDelays(options.clock);
-    this.#passwords = new PasswordCheck(authenticationLimits, options.random);
+    const { sharedState = unshared } = options;
+    this.#delays = new FailureDelays(options.clock, sharedState);
+    this.#checking = sharedState.counts('password checks');
+    const { maxDirectoryChecks: most } = authenticationLimits;
+    const directoryLimits = { ...authenticationLimits, maxConcurrentHashes: most, maxFirstHashes: most };
+    this.#directoryTurns = new HashScheduler(directoryLimits, sharedState.counts('directory checks'));
+    this.#passwords = new PasswordCheck(authenticationLimits, options.random, sharedState.counts('hashes'));
     this.#imported = new ImportedLogins(options, authenticationLimits);
     const { wantsScram = () => false, clock, finders } = options;
     const ownKey = options.random.bytes(32);
@@ -464,10 +471,14 @@ export class Authenticator {
     if (credential === undefined) return (await this.#passwords.isRight(password, undefined, remoteAddress)) && false;
     const proof = this.#known.proofOf(password, credential);
     if (this.#known.recognises(proof, credential)) return credential.phc;
-    const phc = await this.#checks.run(proof.toString('hex'), () => this.#hash(password, credential, remoteAddress));
-    // An imported hash is never remembered, so each login rehashes it until the new one is stored.
-    if (phc) this.#known.seen(this.#known.proofOf(password, { ...credential, phc }), credential);
-    return phc;
+    const key = proof.toString('hex');
+    return await this.#checking.exclusively(key, async (hasWaited) => {
+      if (hasWaited && (await this.#known.recognisesSoon(proof, credential))) return credential.phc;
+      const phc = await this.#checks.run(key, () => this.#hash(password, credential, remoteAddress));
+      // An imported hash is never remembered, so each login rehashes it until the new one is stored.
+      if (phc) this.#known.seen(this.#known.proofOf(password, { ...credential, phc }), credential);
+      return phc;
+    });
   }
 
   async #hash(password: string, credential: Credential, remoteAddress: string): Promise<Checked> {

@@ -4,8 +4,8 @@
  */
 
 import { backoffMs } from '../../base/async/retry.ts';
-import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
+import { type SharedMap, unshared } from '../../base/shared/shared-state.ts';
 import { MINUTE_MS } from '../../base/units.ts';
 import { parsePeerAddress, printIpAddress } from '../../base/wire/ip-address.ts';
 
@@ -25,9 +25,10 @@ interface Failures {
 export class FailureDelays {
   readonly #clock: Clock;
   /** Ordered by the time of the last failure, oldest first. */
-  readonly #failures = new BoundedMap<string, Failures>(failureDelayLimits.maxAddresses);
+  readonly #failures: SharedMap<Failures>;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, sharedState = unshared) {
+    this.#failures = sharedState.map('failed logins', failureDelayLimits.maxAddresses);
     this.#clock = clock;
   }
 

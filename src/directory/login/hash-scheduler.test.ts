@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
+import { sleep } from '../../base/clock.ts';
+import { memorySiblings } from '../../base/shared/testing/memory-siblings.ts';
+import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { HashScheduler } from './hash-scheduler.ts';
 
 const limits = { maxConcurrentHashes: 1, maxFirstHashes: 1, maxWaitingHashes: 40, maxWaitingPerAddress: 30 };
@@ -55,4 +58,28 @@ test('hash turns: passwords of one address: the first alone, behind a right one 
     assert.deepEqual([...atOnce.slice(0, 2), Math.max(...atOnce)], [1, 1, wanted]);
     assert.equal(atOnce.length, 20);
   }
+});
+
+test('hash turns: one process has a queue of guesses: its sibling is next, and the limits hold for both', async () => {
+  const clock = new ManualClock();
+  const sibling = memorySiblings(clock);
+  const scheduler = () => new HashScheduler(limits, sibling().counts('hashes'));
+  const [busy, other] = [scheduler(), scheduler()];
+  const events: string[] = [];
+  const ask = (turns: HashScheduler, address: string, name: string) =>
+    turns.run(address, async () => {
+      events.push(name);
+      await sleep(clock, 20);
+      return events.push('end');
+    });
+  const all = Array.from({ length: 31 }, () => ask(busy, '192.0.2.1', 'guess'));
+  assert.equal(await ask(other, '192.0.2.1', 'one too many'), undefined);
+  all.push(ask(other, '192.0.2.7', 'anna'));
+  for (let ms = 0; ms < 1_000; ms += 1) await clock.advance(1);
+  const order = ['guess', 'anna', ...Array.from({ length: 30 }, () => 'guess')];
+  assert.deepEqual(
+    events,
+    order.flatMap((name) => [name, 'end']),
+  );
+  await Promise.all(all);
 });

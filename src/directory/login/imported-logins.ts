@@ -1,6 +1,7 @@
 /** Checks a password against a hash from another server, and replaces that hash with our own if it is right. */
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
+import type { SharingOptions } from '../../base/shared/shared-state.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { tryActive } from '../../copy-api/client/try-active.ts';
 import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
@@ -9,7 +10,7 @@ import { HashScheduler, type HashTurnLimits } from './hash-scheduler.ts';
 import { splitImported } from './imported-credential.ts';
 import { hashWithSalt } from './password-hash.ts';
 
-export interface ImportedLoginsOptions {
+export interface ImportedLoginsOptions extends SharingOptions {
   /** It must not block the event loop, and may throw a Problem. Without it, no imported hash matches. */
   readonly checkImported?: ((password: string, hash: string) => Promise<boolean>) | undefined;
   readonly finders: readonly CopyFinder[];
@@ -36,7 +37,7 @@ export class ImportedLogins {
   constructor(options: ImportedLoginsOptions, limits: HashTurnLimits) {
     this.#options = options;
     this.#limits = limits;
-    this.#turns = new HashScheduler(limits);
+    this.#turns = new HashScheduler(limits, options.sharedState?.counts('imported hashes'));
   }
 
   /** Resolves to the new hash, to false for a wrong password, or to undefined if it cannot be checked now. */
@@ -56,7 +57,9 @@ export class ImportedLogins {
   }
 
   #inTurn<T>(domain: string, remoteAddress: string, check: () => Promise<T>): Promise<T | undefined> {
-    const turns = this.#turnsInDomain.get(domain) ?? new HashScheduler(this.#limits);
+    const turns =
+      this.#turnsInDomain.get(domain) ??
+      new HashScheduler(this.#limits, this.#options.sharedState?.counts(`imported hashes of ${domain}`));
     this.#turnsInDomain.set(domain, turns);
     return turns.run(remoteAddress, () => this.#turns.run(domain, check));
   }

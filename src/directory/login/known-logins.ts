@@ -11,8 +11,10 @@ import type { Cancel, Clock } from '../../base/clock.ts';
 import { decodeBody, encodeBody } from '../../base/wire/method.ts';
 import type { ActiveCopy } from '../../copy-api/client/active-copy.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
+import { tryActive } from '../../copy-api/client/try-active.ts';
 import { copyNotices, loginSeenSchema } from '../../copy-api/copy-protocol.ts';
 import { knownLoginLimits } from '../../copy-api/limits.ts';
+import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
 
 interface Owner {
   readonly mailboxId: number;
@@ -76,6 +78,13 @@ export class KnownLogins {
     if (this.#isRecent(known.announced, stored)) this.#keep(name, known.proof, known.announced);
     else this.seen(proof, stored);
     return true;
+  }
+
+  /** For a password that a sibling process has just checked. The copy relays its notice before it answers a ping. */
+  async recognisesSoon(proof: Buffer, stored: StoredPassword): Promise<boolean> {
+    const finder = this.#finders.find(({ storageGroup }) => storageGroup === stored.storageGroup);
+    await tryActive(finder, mailMethods.ping, undefined);
+    return this.recognises(proof, stored);
   }
 
   /** Remembers a correct password, and announces it to the other front ends. */

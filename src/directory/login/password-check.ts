@@ -1,5 +1,6 @@
 /** Checks passwords against stored hashes. An unknown user takes as long, because a dummy hash is checked. */
 import type { Random } from '../../base/random.ts';
+import type { Counts } from '../../base/shared/counts.ts';
 import { HashScheduler, type HashTurnLimits } from './hash-scheduler.ts';
 import { hashPassword, verifyPassword } from './password-hash.ts';
 
@@ -8,8 +9,8 @@ export class PasswordCheck {
   readonly #random: Random;
   #dummy: Promise<string> | undefined;
 
-  constructor(limits: HashTurnLimits, random: Random) {
-    this.#turns = new HashScheduler(limits);
+  constructor(limits: HashTurnLimits, random: Random, counts?: Counts) {
+    this.#turns = new HashScheduler(limits, counts);
     this.#random = random;
   }
 

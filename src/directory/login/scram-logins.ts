@@ -9,6 +9,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import type { SharingOptions } from '../../base/shared/shared-state.ts';
 import { call } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
@@ -56,7 +57,7 @@ export interface FoundLogin extends Login {
   readonly enter: (mailbox: string | undefined) => Promise<LoginResult>;
 }
 
-export interface ScramLoginsOptions {
+export interface ScramLoginsOptions extends SharingOptions {
   /** Whether administrators have enabled SCRAM. */
   readonly isWanted: () => boolean;
   readonly finders: readonly CopyFinder[];
@@ -74,13 +75,14 @@ export interface ScramLoginsOptions {
 
 export class ScramLogins {
   readonly #options: ScramLoginsOptions;
-  readonly #turns = new HashScheduler(scramLimits);
+  readonly #turns: HashScheduler;
   readonly #underWay = new Set<string>();
   #isComplete = false;
   #askedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ScramLoginsOptions) {
     this.#options = options;
+    this.#turns = new HashScheduler(scramLimits, options.sharedState?.counts('SCRAM keys'));
   }
 
   /** Returns the last known result, and refreshes it in the background if it is old. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Problem } from '../../base/problem.ts';
+import { memorySiblings } from '../../base/shared/testing/memory-siblings.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { CachedUserDirectory } from './cached-user-directory.ts';
@@ -97,4 +98,19 @@ test('people: parallel logins: share one bind for each password', async () => {
   const { elsewhere, verify } = world();
   assert.deepEqual(await Promise.all(['old', 'secret', 'old', 'old'].map(verify)), ['wrong', ANNA, 'wrong', 'wrong']);
   assert.equal(elsewhere.asked, 2);
+});
+
+test('people: sibling processes: an old password is tried once, and a known one works at all of them in an outage', async () => {
+  const { clock, elsewhere } = world();
+  const sibling = memorySiblings(clock);
+  const verify = (password: string, scope = 'settings') =>
+    new CachedUserDirectory(elsewhere, clock, sibling(), scope).verify({ user: 'anna', address: '' }, password);
+  const atOnce = Promise.all([verify('old'), verify('old'), verify('old')]);
+  await clock.advance(100);
+  assert.deepEqual([await atOnce, elsewhere.asked], [['wrong', 'wrong', 'wrong'], 1]);
+  await verify('secret');
+  elsewhere.isAway = true;
+  await clock.advance(directoryLimits.userFreshMs);
+  assert.equal(await verify('secret'), ANNA);
+  await assert.rejects(verify('secret', 'other settings'), { code: 'DirectoryAway' });
 });

@@ -2,9 +2,12 @@
  * The LDAP directory as configured by Set-LdapDirectory, following changes of the settings while the process runs. If
  * none is configured, lookups find no users, and only the active copy is queried.
  */
+
+import { sha256 } from '../../base/checksum.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
+import type { SharingOptions } from '../../base/shared/shared-state.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import type { DirectorySettings } from '../../copy-api/mailflow/settings-methods.ts';
@@ -23,7 +26,7 @@ import { EntryErrors, faultOf } from './entry-errors.ts';
 import type { LdapDirectory } from './ldap-directory.ts';
 import { ldapLimits } from './limits.ts';
 
-export interface OrganisationDirectoryOptions {
+export interface OrganisationDirectoryOptions extends SharingOptions {
   readonly finders: readonly CopyFinder[];
   /** The accepted domains. Given only to a process that binds existing mailboxes to their directory users. */
   readonly bindsIn?: readonly string[] | undefined;
@@ -190,7 +193,7 @@ export class OrganisationDirectory implements UserDirectory {
   }
 
   #follow(settings: DirectorySettings, ldap: LdapDirectory): Current {
-    const { clock, logger } = this.#options;
+    const { clock, logger, sharedState } = this.#options;
     const faults = new EntryErrors(clock, logger);
     const asked: UserDirectory = {
       resolve: async (address) => {
@@ -202,6 +205,8 @@ export class OrganisationDirectory implements UserDirectory {
       verify: (names, password) => this.#noting(ldap.verify(names, password), names.address),
       findEnabled: (names) => this.#noting(ldap.findEnabled(names), names.address),
     };
-    return { settings, ldap, faults, people: new CachedUserDirectory(asked, clock) };
+    const scope = sha256(Buffer.from(JSON.stringify([this.#version, settings]))).toString('hex', 0, 8);
+    const people = new CachedUserDirectory(asked, clock, sharedState, scope);
+    return { settings, ldap, faults, people };
   }
 }

@@ -3,6 +3,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import type { SharingOptions } from '../../base/shared/shared-state.ts';
 import { call, handler, handlersOf, type Method } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
@@ -15,7 +16,7 @@ import { MailboxRouter } from '../../directory/mailbox-router.ts';
 import { type Access, accountNotFound, copyMethods, frontEndMethods, guidOfAccount } from '../core/protocol.ts';
 import { findSenders, sendersMethod } from '../submission/senders.ts';
 
-export interface CopyClientOptions {
+export interface CopyClientOptions extends SharingOptions {
   /** The caller mutates this array when a storage group is added or removed. */
   readonly finders: readonly CopyFinder[];
   readonly network: Pick<Network, 'connect'>;

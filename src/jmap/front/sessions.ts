@@ -3,6 +3,7 @@ import { SingleFlight } from '../../base/async/single-flight.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
+import { type SharedMap, unshared } from '../../base/shared/shared-state.ts';
 import { call } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { membershipsOf } from '../../directory/group-membership.ts';
@@ -17,10 +18,8 @@ type Session = ReturnType<typeof sessionOf>;
 interface Loaded {
   readonly session: Session;
   readonly groups: readonly string[];
-  readonly byStorageGroup: ReadonlyMap<CopyFinder, readonly ListedAccount[]>;
+  readonly byStorageGroup: ReadonlyMap<string, readonly ListedAccount[]>;
   readonly loadedMs: number;
-  /** When it was last found to be current. */
-  checkedMs: number;
   /** The storage groups' versions of sharing from before the load. Undefined if one of them did not respond. */
   readonly version: string | undefined;
 }
@@ -30,14 +29,17 @@ export class Sessions {
   readonly #options: CopyClientOptions;
   readonly #loading = new SingleFlight<string, Session>();
   readonly #versions: SharingVersions;
-  readonly #loaded = new BoundedMap<string, Loaded>(jmapLimits.cachedAccounts, {
-    weightOf: ({ session }) => Object.keys(session.accounts).length,
-  });
+  /** Shared, so that a user gets the same accounts and state from every process of the host. */
+  readonly #loaded: SharedMap<Loaded>;
+  /** When each user's session was last found to be current. */
+  readonly #checkedMs = new BoundedMap<string, number>(jmapLimits.cachedAccounts);
 
   constructor(copies: CopyClient, options: CopyClientOptions) {
     this.#copies = copies;
     this.#options = options;
     this.#versions = new SharingVersions(copies, options);
+    const weightOf = ({ session }: Loaded): number => Object.keys(session.accounts).length;
+    this.#loaded = (options.sharedState ?? unshared).map('JMAP sessions', jmapLimits.cachedAccounts, weightOf);
   }
 
   /** The session resource without its URLs. */
@@ -52,11 +54,11 @@ export class Sessions {
       return [finder, await call(rpc, copyMethods.accounts, { user, groups, isHome: true })] as const;
     });
     const listOf = async (finder: CopyFinder) =>
-      [finder, finder === home ? own : await this.#listElsewhere(finder, user, groups, onGap)] as const;
+      [finder.storageGroup, finder === home ? own : await this.#listElsewhere(finder, user, groups, onGap)] as const;
     const byStorageGroup = new Map(await Promise.all(finders.map(listOf)));
     const session = sessionOf(user, [...byStorageGroup.values()].flat(), clock.wallMs());
     const loadedMs = clock.monotonicMs();
-    this.#loaded.set(user.guid, { session, groups, byStorageGroup, loadedMs, checkedMs: loadedMs, version });
+    this.#loaded.set(user.guid, { session, groups, byStorageGroup, loadedMs, version });
     return session;
   }
 
@@ -66,17 +68,18 @@ export class Sessions {
     const load = () => this.#loading.run(user.guid, () => this.current(user));
     const loaded = this.#loaded.get(user.guid);
     if (loaded === undefined) return await load();
-    if (clock.monotonicMs() - loaded.checkedMs >= maxAgeMs)
-      this.#renew(loaded, load).catch((error: unknown) =>
+    const checkedMs = Math.max(loaded.loadedMs, this.#checkedMs.get(user.guid) ?? loaded.loadedMs);
+    if (clock.monotonicMs() - checkedMs >= maxAgeMs)
+      this.#renew(user, loaded, load).catch((error: unknown) =>
         logger.warn({ user: user.address, reason: messageOf(error) }, 'cannot list JMAP accounts'),
       );
     return loaded.session;
   }
 
-  async #renew(loaded: Loaded, load: () => Promise<unknown>): Promise<void> {
+  async #renew({ guid }: JmapUser, loaded: Loaded, load: () => Promise<unknown>): Promise<void> {
     const nowMs = this.#options.clock.monotonicMs();
     const mayStay = loaded.version !== undefined && nowMs - loaded.loadedMs < jmapLimits.unchangedAccountListMs;
-    if ((await this.#versions.current()) === loaded.version && mayStay) loaded.checkedMs = nowMs;
+    if ((await this.#versions.current()) === loaded.version && mayStay) this.#checkedMs.set(guid, nowMs);
     else await load();
   }
 
@@ -104,7 +107,7 @@ export class Sessions {
     } catch (error) {
       if (!isProblem(error)) throw error;
       onGap();
-      return this.#loaded.get(user.guid)?.byStorageGroup.get(finder) ?? [];
+      return this.#loaded.get(user.guid)?.byStorageGroup.get(finder.storageGroup) ?? [];
     }
   }
 }

@@ -85,6 +85,14 @@ export function textWithLocation(text: string, path: string, location: HostLocat
   return readable(document, config, path);
 }
 
+/** Problem('ConfigInvalid') */
+export function textWithAccessProcesses(text: string, path: string, count: number): string {
+  const config = parseWrittenConfig(text, path);
+  const document = editable(text, config);
+  document.set('accessProcesses', count);
+  return readable(document, config, path);
+}
+
 export interface NewStorageGroups {
   readonly storageGroups: readonly string[];
   /** All ports of each host's copies. */

@@ -38,6 +38,8 @@ import {
 } from './written-values.ts';
 import { parseYaml } from './yaml-text.ts';
 
+export const MAX_ACCESS_PROCESSES = 32;
+
 const port = writtenNumber(1, 65535);
 export const hostNameSchema = v.pipe(
   v.string(),
@@ -208,6 +210,8 @@ const configSchema = fields({
   allowPlaintextLogin: writtenBoolean,
   /** Allows the HTTP interface without TLS beyond loopback. Default: false. */
   allowPlaintextApi: v.exactOptional(writtenBoolean),
+  /** If absent, it depends on the machine. Version 0.5.0 refuses this field, so it is written only on request. */
+  accessProcesses: v.exactOptional(writtenNumber(1, MAX_ACCESS_PROCESSES)),
   alerts: v.exactOptional(alertsSchema),
 });
 

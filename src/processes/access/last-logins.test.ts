@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -32,4 +32,30 @@ test("last logins: a telephone that polls pushes nothing out, all survive a rest
   assert.deepEqual(guids, ['a', 'newcomer', 'newcomer', undefined]);
   for (let place = 0; place < 2 * RECENT_LOGINS; place++) await note(`place ${place}`);
   assert.equal(places(logins).length, RECENT_LOGINS);
+});
+
+test('last logins: the host runs fewer processes: the first takes over the files of the others', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-logins-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const clock = new ManualClock();
+  const open = (name: string, ...others: string[]) =>
+    new LastLogins({
+      path: join(folder, name),
+      inherited: others.map((each) => join(folder, each)),
+      clock,
+      logger: silentLogger,
+    });
+  for (const name of ['second', 'first']) {
+    await clock.advance(1);
+    const logins = open(name);
+    logins.note(ANNA, name, { guid: 'a' });
+    await logins.save();
+  }
+  const alone = open('first', 'second');
+  alone.note('ben@example.test', 'office');
+  await alone.save();
+  const places = open('first')
+    .recent({ guid: 'a', addresses: [ANNA] })
+    .map(({ from }) => from);
+  assert.deepEqual([places, readdirSync(folder)], [['first', 'second'], ['first']]);
 });

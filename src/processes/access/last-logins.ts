@@ -4,6 +4,7 @@
  */
 
 import { readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { type LastLogin, type LoginAccount, recentLogins } from '../../admin/recipients/sign-in/login-methods.ts';
 import { Coalescer } from '../../base/async/coalescer.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
@@ -19,6 +20,8 @@ export const MAX_LOGINS = 200_000;
 
 interface LastLoginsOptions {
   readonly path: string;
+  /** The files of processes that no longer run. They are deleted once their logins are saved in `path`. */
+  readonly inherited?: readonly string[];
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -39,7 +42,10 @@ export class LastLogins {
 
   constructor(options: LastLoginsOptions) {
     this.#options = options;
-    for (const [address, login] of load(options)) this.#add(address, login);
+    const { path, inherited = [], logger } = options;
+    const logins = [path, ...inherited].flatMap((each) => load(each, logger));
+    if (inherited.length > 0) logins.sort(([, one], [, other]) => one.atMs - other.atMs);
+    for (const [address, login] of logins) this.#add(address, login);
   }
 
   note(account: string, from: string, how: Omit<LastLogin, 'atMs' | 'from'> = {}): void {
@@ -76,18 +82,18 @@ export class LastLogins {
   }
 
   async #write(): Promise<void> {
-    const { path, logger } = this.#options;
+    const { path, inherited = [], logger } = this.#options;
     this.#isSaveDue = false;
     const pairs = [...this.#logins.values()].flatMap((all) =>
       all.toReversed().map(({ address, ...login }) => [address, login]),
     );
-    await replaceFileOnPool(path, JSON.stringify(pairs)).catch((error: unknown) =>
-      logger.warn({ reason: messageOf(error) }, 'the last logins cannot be saved'),
-    );
+    await replaceFileOnPool(path, JSON.stringify(pairs))
+      .then(() => Promise.all(inherited.map((each) => rm(each, { force: true }))))
+      .catch((error: unknown) => logger.warn({ reason: messageOf(error) }, 'the last logins cannot be saved'));
   }
 }
 
-function load({ path, logger }: LastLoginsOptions): readonly [string, LastLogin][] {
+function load(path: string, logger: Logger): readonly [string, LastLogin][] {
   try {
     return [...(JSON.parse(readFileSync(path, 'utf8')) as [string, LastLogin][])];
   } catch (error) {

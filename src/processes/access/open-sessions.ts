@@ -2,7 +2,7 @@
  * The sessions that are open at this front end, for Get-MailboxAccess. Every protocol watches its login's account for
  * as long as the session lasts, so the watch marks the session's start and end.
  */
-import type { OpenSession } from '../../admin/recipients/access/session-methods.ts';
+import { mergeSessions, type OpenSession } from '../../admin/recipients/access/session-methods.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Authenticator } from '../../directory/login/authentication.ts';
 import type { LoginResult } from '../../directory/login/login-result.ts';
@@ -45,9 +45,6 @@ export class OpenSessions {
 
   of(guid: string): readonly OpenSession[] {
     const logins = [...this.#open].filter(({ userGuid, mailboxGuid }) => guid === userGuid || guid === mailboxGuid);
-    const alike = Map.groupBy(logins, (login) => JSON.stringify({ ...login, sinceMs: 0 }));
-    return [...alike.values()].flatMap(([first, ...others]) =>
-      first === undefined ? [] : { ...first, connections: 1 + others.length },
-    );
+    return mergeSessions(logins.map((login) => ({ ...login, connections: 1 })));
   }
 }

@@ -3,6 +3,7 @@
 import { orUndefinedOnProblem } from '../../admin/each-storage-group.ts';
 import { recentLoginsMethod } from '../../admin/recipients/sign-in/login-methods.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { SharedState } from '../../base/shared/shared-state.ts';
 import type { Admission } from '../../base/wire/admission.ts';
 import type { Network } from '../../base/wire/network.ts';
 import type { KnownGroups } from '../../directory/known-groups.ts';
@@ -27,6 +28,7 @@ interface HostParts extends LoginCounts {
   readonly copies: Network;
   readonly admission: Admission;
   readonly groups: KnownGroups;
+  readonly sharedState: SharedState;
   readonly logger: Logger;
 }
 
@@ -35,15 +37,16 @@ export function selfServiceParts(
   dataFolder: string,
   links: HostLinks,
 ): Omit<SelfServiceOptions, 'site'> {
-  const { config, authenticator, groups, logger } = parts;
+  const { config, authenticator, groups, sharedState, logger } = parts;
   const machine = { clock: machineClock, random: machineRandom };
   const imap = localSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock);
   return {
     authenticator,
+    sharedState,
     finders: groups.finders,
     catchUp: groups.catchUp,
     webRequest,
-    keys: new SecurityKeys({ acceptedDomains: () => config.acceptedDomains, ...machine }),
+    keys: new SecurityKeys({ acceptedDomains: () => config.acceptedDomains, sharedState, ...machine }),
     credentialOf: (password) => loginCredential(password, imap().offersScram, machineRandom),
     accountPolicy: localSettings(hostFiles.accountPolicy(dataFolder), defaultAccountPolicy, machineClock),
     customers: localCustomers(dataFolder, machineClock),

@@ -71,7 +71,7 @@ function withoutKey({ key: _key, ...host }: HostEntry): HostEntry {
 
 /** A host that the cluster already knows has lost its folder, and is recreated from its existing entry. */
 function withNode(known: HostConfig, node: NewNode): HostConfig {
-  const { clients: _clients, location: _location, ...config } = structuredClone(known);
+  const { clients: _clients, location: _location, accessProcesses: _count, ...config } = structuredClone(known);
   const { name, address, addresses, roles } = node;
   const { hosts } = config;
   // The host gets a new key, so its old pin is dropped. Otherwise it would refuse itself.

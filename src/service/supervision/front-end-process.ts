@@ -4,7 +4,7 @@
  * knows how long clients have not been served here, even across restarts of the process.
  */
 
-import type { FrontEndProbe, FrontEndReport } from '../../admin/context.ts';
+import type { FrontEndProbe, FrontEndReport, FrontEndTraffic } from '../../admin/context.ts';
 import type { LoginAccount } from '../../admin/recipients/sign-in/login-methods.ts';
 import { PROCESS_TICK_MS } from '../../base/async/ticks.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
@@ -18,7 +18,8 @@ import { Rpc } from '../../base/wire/rpc.ts';
 import { IpcChannel } from '../../platform/network/channels/ipc-channel.ts';
 import { roleMemory } from '../../platform/process/role-memory.ts';
 import type { ReadRequest, RoleNotices, RoleReport, RoleRequests } from '../../processes/common/lifeline.ts';
-import { RoleProcess } from './role-process.ts';
+import { addTraffic } from './merged-reports.ts';
+import { RoleProcess, type RoleProcessOptions } from './role-process.ts';
 
 /** Added to a read's limit, so that the process can report why the read did not finish. */
 const RESPONSE_MARGIN_MS = 250;
@@ -30,11 +31,13 @@ const AFTER_PULSE_MS = 300;
 
 type FrontEndCalls = ReturnType<typeof callsOver<RoleRequests & RoleNotices>>;
 
-export interface FrontEndProcessOptions {
+export interface FrontEndProcessOptions extends Pick<RoleProcessOptions, 'environment'> {
   readonly role: FrontEndReport['role'];
   readonly dataFolder: string;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Called before the process is restarted. */
+  readonly onEnded?: () => void;
 }
 
 export class FrontEndProcess {
@@ -46,6 +49,9 @@ export class FrontEndProcess {
   #failure: string | undefined;
   /** For each storage group, the monotonic time of the last successful read, or when it was first probed. */
   readonly #readMs = new Map<string, number>();
+  /** As of the last report, and of the last restart. */
+  #traffic: FrontEndTraffic | undefined;
+  #earlierTraffic: FrontEndTraffic | undefined;
 
   constructor(options: FrontEndProcessOptions) {
     const { role, dataFolder, clock, logger } = options;
@@ -54,6 +60,7 @@ export class FrontEndProcess {
     this.process = new RoleProcess({
       name: role,
       memory: roleMemory[role],
+      environment: options.environment,
       args: () => [role, '--data', dataFolder],
       clock,
       logger,
@@ -64,6 +71,8 @@ export class FrontEndProcess {
       onEnded: async () => {
         this.#running = undefined;
         this.#failure = this.process.exitReason;
+        if (role === 'access') this.#earlierTraffic = this.#traffic &&= { ...this.#traffic, sessions: 0 };
+        options.onEnded?.();
       },
     });
   }
@@ -75,6 +84,11 @@ export class FrontEndProcess {
 
   get stall(): Stall | undefined {
     return this.#running?.watchdog.stall;
+  }
+
+  /** Includes the earlier runs of an access process. Monitoring would take a sum that falls for a restart from zero. */
+  get traffic(): FrontEndTraffic | undefined {
+    return this.#traffic;
   }
 
   /** What is wrong with its process or its disk, as seen from outside. */
@@ -92,8 +106,11 @@ export class FrontEndProcess {
   }
 
   /** Undefined if the process does not respond within `limitMs`. */
-  report(limitMs: number): Promise<RoleReport | undefined> {
-    return this.#ask((calls) => calls.question('report', limitMs)());
+  async report(limitMs: number): Promise<RoleReport | undefined> {
+    const report = await this.#ask((calls) => calls.question('report', limitMs)());
+    if (report === undefined) return undefined;
+    this.#traffic = this.#earlierTraffic ? addTraffic(report.traffic, this.#earlierTraffic) : report.traffic;
+    return report;
   }
 
   /** Dropped while the process is not running. It gets the current state when it starts. */

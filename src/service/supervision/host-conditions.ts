@@ -23,6 +23,7 @@ import { TurnWatch } from '../../platform/process/turn-watch.ts';
 import type { HostLinks } from '../../processes/common/host-links.ts';
 import { hostCertificateFault } from '../security/host-identity.ts';
 import type { FrontEndProcess } from './front-end-process.ts';
+import { addTraffic, mergeReports } from './merged-reports.ts';
 
 const FRESH_MS = 1_000;
 const FRONT_END_TIMEOUT_MS = 1_000;
@@ -86,7 +87,9 @@ export class HostConditions {
       this.#options.etcdFault(),
       this.#options.jobs.turns(),
       unitObstacle(),
-      ...roles.map((role) => checkFrontEnd(role, config.clients)),
+      ...Map.groupBy(roles, ({ role }) => role)
+        .entries()
+        .map(([role, all]) => checkFrontEnd(role, all, config.clients)),
     ]);
     const wallMs = clock.wallMs();
     const certificates = certificatesOf(config, dataFolder, wallMs);
@@ -118,16 +121,24 @@ export class HostConditions {
   }
 }
 
-async function checkFrontEnd(process: FrontEndProcess, clients: ClientPorts | undefined): Promise<FrontEndReport> {
-  const { role } = process;
+/** A role counts as silent while any of its processes is. */
+async function checkFrontEnd(
+  role: FrontEndReport['role'],
+  processes: readonly FrontEndProcess[],
+  clients: ClientPorts | undefined,
+): Promise<FrontEndReport> {
   const frontEnds = clients === undefined ? [] : mailPorts(role, clients);
-  const [report, ...faults] = await Promise.all([
-    process.report(FRONT_END_TIMEOUT_MS),
+  const [responses, ...portFaults] = await Promise.all([
+    Promise.all(processes.map((process) => process.report(FRONT_END_TIMEOUT_MS))),
     ...frontEnds.map((frontEnd) => probePort(frontEnd, scaledTimeout(FRONT_END_TIMEOUT_MS).timeoutMs)),
   ]);
-  const { lost = null, ...rest } = report ?? {};
-  const own = process.fault && `the role ${role}: ${process.fault}`;
-  return { role, faults: [own, ...faults].filter((fault) => fault !== undefined), lost, ...rest };
+  const own = new Set(processes.map(({ fault }) => fault && `the role ${role}: ${fault}`));
+  const faults = [...own, ...portFaults].filter((fault) => fault !== undefined);
+  const reports = responses.filter((report) => report !== undefined);
+  if (reports.length === 0) return { role, faults, lost: null };
+  const { lost, ...rest } = reports.reduce(mergeReports);
+  const traffic = processes.flatMap((process) => process.traffic ?? []).reduce(addTraffic);
+  return { role, faults, lost: reports.length === processes.length ? lost : null, ...rest, traffic };
 }
 
 /** LMTP is not probed: it serves programs on the same host, and fails together with SMTP. */

@@ -7,7 +7,7 @@
 
 import { TEST_ALERT_MS, type TestAlertResults } from '../../admin/alerts/alert-methods.ts';
 import type { FrontEndProbe } from '../../admin/context.ts';
-import type { OpenSession } from '../../admin/recipients/access/session-methods.ts';
+import { mergeSessions, type OpenSession } from '../../admin/recipients/access/session-methods.ts';
 import {
   LAST_LOGINS_MS,
   type LastLogin,
@@ -23,8 +23,11 @@ import type { HostConfig } from '../../platform/config/config.ts';
 import { hostEntry } from '../../platform/config/config-lookups.ts';
 import { serverNameOf } from '../../platform/network/channels/endpoints.ts';
 import type { Arrival } from '../../platform/network/channels/socket-pipe.ts';
+import { accessProcessCount } from '../../platform/shared/sibling-count.ts';
 import { accessEndpoint } from '../../processes/access/resets/report-method.ts';
+import { AccessProcesses } from './access-processes.ts';
 import { FrontEndProcess } from './front-end-process.ts';
+import { worstProbes } from './merged-reports.ts';
 
 /** The front ends start after this time even if a copy is not open, because another node's copy may be active. */
 const COPIES_LIMIT_MS = 5_000;
@@ -45,6 +48,7 @@ export class HostFrontEnds {
   readonly serverName: string;
   readonly processes: readonly FrontEndProcess[];
   readonly #options: HostFrontEndsOptions;
+  readonly #access: AccessProcesses | undefined;
   #cancel: Cancel | undefined;
   #hasPolledRegister = false;
   #wanted: readonly string[] = [];
@@ -57,9 +61,11 @@ export class HostFrontEnds {
     const { roles } = hostEntry(config, config.host);
     this.#options = options;
     this.serverName = serverNameOf(accessEndpoint(config.host));
-    this.processes = (['hub', 'access'] as const)
-      .filter((role) => roles.includes(role))
-      .map((role) => new FrontEndProcess({ role, dataFolder, clock, logger }));
+    const common = { dataFolder, clock, logger };
+    const count = accessProcessCount(config.accessProcesses);
+    this.#access = roles.includes('access') ? new AccessProcesses({ ...common, count }) : undefined;
+    const hub = roles.includes('hub') ? [new FrontEndProcess({ ...common, role: 'hub' })] : [];
+    this.processes = [...hub, ...(this.#access?.all ?? [])];
   }
 
   start(): void {
@@ -122,7 +128,7 @@ export class HostFrontEnds {
 
   /** Problem('TimedOut') */
   async openSessions(guid: string): Promise<readonly OpenSession[]> {
-    return (await this.#askAll((frontEnd) => frontEnd.openSessions(guid, LAST_LOGINS_MS))).flat();
+    return mergeSessions((await this.#askAll((frontEnd) => frontEnd.openSessions(guid, LAST_LOGINS_MS))).flat());
   }
 
   async #askAll<T>(ask: (frontEnd: FrontEndProcess) => Promise<T | undefined>): Promise<T[]> {
@@ -142,10 +148,16 @@ export class HostFrontEnds {
     );
   }
 
-  /** Whether every front end runs and responds within `limitMs`. */
+  /**
+   * Whether every role has a process that responds within `limitMs`, and none hangs. A process that hangs still gets
+   * its share of the connections. One that has exited gets none, so its siblings serve alone until it is back.
+   */
   async areResponsive(limitMs: number): Promise<boolean> {
     const responses = await Promise.all(this.processes.map((frontEnd) => frontEnd.isResponsive(limitMs)));
-    return !responses.includes(false);
+    const roles = new Set(this.processes.filter((_, index) => responses[index]).map(({ role }) => role));
+    return this.processes.every(
+      ({ role, hasResponded }, index) => responses[index] || (!hasResponded && roles.has(role)),
+    );
   }
 
   /** Whether the hub's disk hangs. It then cannot queue mail, and clients are better served by another front end. */
@@ -162,7 +174,7 @@ export class HostFrontEnds {
   }
 
   /** Has each front end read these storage groups now. For the others it reports the time since the last read. */
-  probe(storageGroups: readonly string[], limitMs: number): Promise<readonly FrontEndProbe[]> {
+  async probe(storageGroups: readonly string[], limitMs: number): Promise<readonly FrontEndProbe[]> {
     const others = this.#wanted.filter((storageGroup) => !storageGroups.includes(storageGroup));
     const probes = this.processes.flatMap((frontEnd) => [
       ...storageGroups.map((storageGroup) =>
@@ -170,12 +182,13 @@ export class HostFrontEnds {
       ),
       ...others.map(async (storageGroup) => frontEnd.lastRead(storageGroup)),
     ]);
-    return Promise.all(probes);
+    return worstProbes(await Promise.all(probes));
   }
 
   async stop(): Promise<void> {
     this.#cancel?.();
     this.#reading?.stop();
     await Promise.all(this.processes.map(({ process }) => process.stop()));
+    this.#access?.close();
   }
 }

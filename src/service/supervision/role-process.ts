@@ -38,6 +38,8 @@ export interface RoleProcessOptions {
   readonly name: string;
   /** The arguments of main.ts, computed before every start. */
   readonly args: () => readonly string[];
+  /** Further variables, computed before every start. */
+  readonly environment?: (() => Record<string, string>) | undefined;
   /** Defaults to `roleMemory.usual`. */
   readonly memory?: RoleMemory;
   readonly clock: Clock;
@@ -70,14 +72,14 @@ export class RoleProcess {
   }
 
   start(): void {
-    const { name, clock, logger, memory = roleMemory.usual } = this.#options;
+    const { name, clock, logger, environment, memory = roleMemory.usual } = this.#options;
     const startedMs = clock.monotonicMs();
     const main = new URL('../../main.ts', import.meta.url);
     const scale = timeoutScaleOf(clock);
     const child = fork(main, this.#options.args(), {
       serialization: 'advanced',
       execArgv: nodeOptionsFor(memory),
-      env: { ...process.env, ...mallocEnvironmentFor(memory), ...scaleEnvironment(scale) },
+      env: { ...process.env, ...mallocEnvironmentFor(memory), ...scaleEnvironment(scale), ...environment?.() },
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     this.#child = child;

@@ -37,6 +37,7 @@ test('demo options: none: the defaults; all: as given', () => {
     topology: undefined,
     frontEnds: undefined,
     users: 10,
+    accessProcesses: undefined,
     fresh: false,
     mail: false,
   };
@@ -56,6 +57,7 @@ test('demo options: none: the defaults; all: as given', () => {
     '--copies=2',
     '--topology=lcr',
     '--doors=hub',
+    '--access-processes=3',
     '--fresh',
     '--mail',
   ];
@@ -69,6 +71,7 @@ test('demo options: none: the defaults; all: as given', () => {
     copies: 2,
     topology: 'lcr',
     frontEnds: 'hub',
+    accessProcesses: 3,
     users: 3,
     fresh: true,
     mail: true,

@@ -7,11 +7,13 @@ import { readFileSync } from 'node:fs';
 import { Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { MAX_ACCEPTORS } from '../../cluster/limits.ts';
-import { clusterFiles } from '../../platform/config/cluster-files.ts';
+import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { type ClusterMarker, readMarker, writeMarker } from '../../platform/config/cluster-marker.ts';
 import { type ClientPorts, type HostConfig, loadConfig } from '../../platform/config/config.ts';
+import { textWithAccessProcesses } from '../../platform/config/config-edit.ts';
 import { hostEntry } from '../../platform/config/config-lookups.ts';
 import { type FolderLock, lockFolder } from '../../platform/disk/folder-lock.ts';
+import { replaceFile } from '../../platform/disk/synced-files.ts';
 import { type ClusterSpecification, configurationsOf } from '../../service/formation/cluster-specification.ts';
 import {
   forgetCluster,
@@ -141,6 +143,7 @@ async function runLocked(options: DemoOptions): Promise<void> {
   hosts.listenToSignals();
   try {
     const configurations = await prepare(options, marker, hosts);
+    setAccessProcesses(options, configurations);
     hosts.startAll(configurations.map((each) => each.host));
     const users = await bringUp(options, configurations, hosts);
     if (corpus !== undefined) {
@@ -188,6 +191,14 @@ async function prepare(
   const { clusterId } = await form(folder, specification, hosts);
   await shareNodeCertificate(folder, specification);
   return configurationsOf(folder, specification, clusterId);
+}
+
+function setAccessProcesses({ folder, accessProcesses }: DemoOptions, configurations: readonly HostConfig[]): void {
+  if (accessProcesses === undefined) return;
+  for (const { host } of configurations.filter(({ clients }) => clients !== undefined)) {
+    const path = hostFiles.config(clusterFiles.host(folder, host));
+    replaceFile(path, textWithAccessProcesses(readFileSync(path, 'utf8'), path, accessProcesses));
+  }
 }
 
 function newSpecification(options: DemoOptions): ClusterSpecification {

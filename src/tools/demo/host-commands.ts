@@ -64,7 +64,9 @@ export function machinesOf({ hosts, etcdPort }: ClusterMarker): readonly string[
 /** `etcdPort` is set if the machine to start is etcd. */
 async function startAndWait(folder: string, host: string, etcdPort: number | undefined): Promise<number> {
   const dataFolder = clusterFiles.host(folder, host);
-  const child = etcdPort === undefined ? spawnHost(host, dataFolder) : spawnEtcd(findEtcd(), folder, etcdPort);
+  const { hosts } = formedDemo(folder);
+  const child =
+    etcdPort === undefined ? spawnHost(host, dataFolder, hosts.length) : spawnEtcd(findEtcd(), folder, etcdPort);
   child.unref();
   const group = child.pid ?? 0;
   updateProcessGroup(folder, etcdPort === undefined ? host : undefined);

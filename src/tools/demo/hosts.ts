@@ -81,7 +81,7 @@ export class DemoHosts {
     this.#startNames = names;
     for (const name of names) {
       if (this.isStopping) return;
-      this.#follow(name, spawnHost(name, this.#dataFolder(name)));
+      this.#follow(name, spawnHost(name, this.#dataFolder(name), names.length));
     }
   }
 

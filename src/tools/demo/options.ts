@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { ReplicationMode } from '../../cluster/register/register-document.ts';
+import { MAX_ACCESS_PROCESSES } from '../../platform/config/config.ts';
 import { DEFAULT_DATA_FOLDER } from '../../platform/config/default-data-folder.ts';
 import { HIGHEST_PORT_OFFSET } from '../../service/formation/cluster-specification.ts';
 import { demoLimits } from './limits.ts';
@@ -30,6 +31,8 @@ export interface DemoOptions {
   readonly copies: number | undefined;
   readonly topology: Topology | undefined;
   readonly frontEnds: FrontEnds | undefined;
+  /** If undefined, the hosts keep their setting, or else divide the machine among them. */
+  readonly accessProcesses: number | undefined;
   /** Set at the start if this machine lacks the hosts' separate loopback addresses. */
   readonly isOnOneAddress?: boolean;
   readonly users: number;
@@ -37,7 +40,7 @@ export interface DemoOptions {
   readonly mail: boolean;
 }
 
-export const demoUsage = `Usage\n  holdfast demo [options]               forms a cluster on this machine and starts it\n  holdfast demo start-host NAME [--data DIR]\n                                        restarts a killed host, or etcd\n  holdfast demo kill-host NAME [--data DIR]\n                                        kills a host, as in a power failure\n  holdfast demo add-host NAME [--data DIR]\n                                        creates the folder of another node, and prints how to add it\n\nOptions\n  --data DIR      the data folder (default: ${DEFAULT_DATA_FOLDER})\n  --port BASE     every port is BASE plus the well-known one (default: 2000, so IMAP is 2143)\n  --users N       user1@example.test and so on, password demo (default: 10)\n  --mode MODE     sync, sync-strict or async (default: sync)\n  --topology KIND ccr (copies on nodes of their own), lcr (one node with a copy on each of two disks),\n                  scc (one set of files, shared by all nodes) or scr (one node serves, another has a\n                  standby copy that is two minutes behind) (default: ccr)\n  --nodes N       mailbox nodes (default: 2, with lcr 1); an odd number needs no witness, more than 9 need etcd\n  --groups N      storage groups; the users are spread over them (default: 1)\n  --copies N      nodes with a copy of each storage group, with ccr (default: all)\n  --doors WHERE   all (front ends on every node and on hub1) or hub (only on hub1; starts sooner) (default: all)\n  --witness KIND  share (a directory) or process (a host that only votes); disk is a directory that is the only vote;\n                  etcd keeps the register in an etcd that runs beside the hosts (default: share)\n  --fresh         deletes the old data\n  --mail          sends it 6,046 real messages over SMTP\n`;
+export const demoUsage = `Usage\n  holdfast demo [options]               forms a cluster on this machine and starts it\n  holdfast demo start-host NAME [--data DIR]\n                                        restarts a killed host, or etcd\n  holdfast demo kill-host NAME [--data DIR]\n                                        kills a host, as in a power failure\n  holdfast demo add-host NAME [--data DIR]\n                                        creates the folder of another node, and prints how to add it\n\nOptions\n  --data DIR      the data folder (default: ${DEFAULT_DATA_FOLDER})\n  --port BASE     every port is BASE plus the well-known one (default: 2000, so IMAP is 2143)\n  --users N       user1@example.test and so on, password demo (default: 10)\n  --mode MODE     sync, sync-strict or async (default: sync)\n  --topology KIND ccr (copies on nodes of their own), lcr (one node with a copy on each of two disks),\n                  scc (one set of files, shared by all nodes) or scr (one node serves, another has a\n                  standby copy that is two minutes behind) (default: ccr)\n  --nodes N       mailbox nodes (default: 2, with lcr 1); an odd number needs no witness, more than 9 need etcd\n  --groups N      storage groups; the users are spread over them (default: 1)\n  --copies N      nodes with a copy of each storage group, with ccr (default: all)\n  --doors WHERE   all (front ends on every node and on hub1) or hub (only on hub1; starts sooner) (default: all)\n  --access-processes N\n                  on each host with front ends (default: the cores divided by the hosts, at least 1)\n  --witness KIND  share (a directory) or process (a host that only votes); disk is a directory that is the only vote;\n                  etcd keeps the register in an etcd that runs beside the hosts (default: share)\n  --fresh         deletes the old data\n  --mail          sends it 6,046 real messages over SMTP\n`;
 
 const DEFAULT_USERS = 10;
 export const DEFAULT_BASE_PORT = 2_000;
@@ -59,6 +62,7 @@ export function parseDemoOptions(words: readonly string[]): DemoOptions {
     copies: { type: 'string' },
     topology: { type: 'string' },
     doors: { type: 'string' },
+    'access-processes': { type: 'string' },
     fresh: { type: 'boolean' },
     mail: { type: 'boolean' },
   });
@@ -75,6 +79,7 @@ export function parseDemoOptions(words: readonly string[]): DemoOptions {
     copies: count('copies', MAX_NODES),
     topology: oneOf('--topology', topologies, values['topology']),
     frontEnds: oneOf('--doors', frontEndPlaces, values['doors']),
+    accessProcesses: count('access-processes', MAX_ACCESS_PROCESSES),
     users:
       values['users'] === undefined ? DEFAULT_USERS : wholeNumber('--users', values['users'], 0, demoLimits.maxUsers),
     fresh: values['fresh'] === true,

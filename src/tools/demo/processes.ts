@@ -5,15 +5,20 @@ import { fileURLToPath } from 'node:url';
 import { Problem } from '../../base/problem.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { mallocEnvironmentFor, nodeOptionsFor, roleMemory } from '../../platform/process/role-memory.ts';
+import { ACCESS_PROCESSES_VARIABLE, defaultAccessProcesses, machineSize } from '../../platform/shared/sibling-count.ts';
 import { readProcessGroup, writeProcessGroup } from './demo-file.ts';
 import { demoLimits } from './limits.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../main.ts', import.meta.url));
 
-/** Starts the service of the host whose data folder (absolute) is given; its output goes to the host's log. */
-export function spawnHost(host: string, dataFolder: string): ChildProcess {
+/**
+ * Starts the service of the host whose data folder (absolute) is given; its output goes to the host's log. `hosts` is
+ * the number of hosts that share this machine.
+ */
+export function spawnHost(host: string, dataFolder: string, hosts: number): ChildProcess {
   const words = [process.execPath, ...nodeOptionsFor(roleMemory.service), PROGRAM, 'host', '--data', dataFolder];
-  return spawnGroup(host, dataFolder, words, { ...process.env, ...mallocEnvironmentFor(roleMemory.service) });
+  const share = { [ACCESS_PROCESSES_VARIABLE]: String(defaultAccessProcesses(machineSize(), hosts)) };
+  return spawnGroup(host, dataFolder, words, { ...share, ...process.env, ...mallocEnvironmentFor(roleMemory.service) });
 }
 
 /** Like `spawnHost`, for any program. Its arguments must include `dataFolder`, by which it is recognised later. */

@@ -49,13 +49,15 @@ test('HTTP interface: as a new cluster has it: plain and by TLS, with the certif
   await new Promise<void>((done) => taken.listen(clients.api, '127.0.0.1', done));
   const clock = new ManualClock();
   const api = await startAdminApi({
-    catalog: describeCatalog,
     clock,
-    execute: () => assert.fail(),
-    picture: () => assert.fail(),
-    live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => undefined },
-    history: () => assert.fail(),
-    tokenSha256: () => createHash('sha256').update('').digest('hex'),
+    administration: {
+      catalog: describeCatalog,
+      execute: () => assert.fail(),
+      picture: () => assert.fail(),
+      live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => undefined },
+      history: () => assert.fail(),
+      tokenSha256: () => createHash('sha256').update('').digest('hex'),
+    },
     config,
     clients,
     certificate: readIdentity(join(folder, identityFolders.clients)),

@@ -7,6 +7,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
+import type { Counts } from '../../base/shared/counts.ts';
 import type { Identity } from '../../platform/certificates/identity.ts';
 import type { ClientPorts, HostConfig } from '../../platform/config/config.ts';
 import type { ListeningPort } from '../../platform/network/extra-listeners.ts';
@@ -51,20 +52,16 @@ export interface AdminApi {
   close(): Promise<void>;
 }
 
-type StartOptions = Pick<
+export type Administration = Pick<
   AdminApiOptions,
-  | 'execute'
-  | 'catalog'
-  | 'administrators'
-  | 'picture'
-  | 'live'
-  | 'history'
-  | 'console'
-  | 'tokenSha256'
-  | 'logger'
-  | 'site'
-  | 'certificateFor'
-> & {
+  'execute' | 'catalog' | 'administrators' | 'picture' | 'live' | 'history' | 'console' | 'tokenSha256'
+>;
+
+type StartOptions = Pick<AdminApiOptions, 'logger' | 'site' | 'certificateFor'> & {
+  /** Absent in all but the first access process of a host. The others open only the users' port. */
+  readonly administration: Administration | undefined;
+  /** For the connections of the users' port. */
+  readonly counts?: Counts;
   readonly config: HostConfig;
   readonly clients: ClientPorts;
   readonly certificate: Identity;
@@ -81,15 +78,17 @@ type StartOptions = Pick<
 
 /** A port that is in use is retried in the background, so that mail clients and the other ports do not wait. */
 export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
-  const { config, clients, clock, certificate: first, prepare, listen, onChange, selfService, ...common } = options;
-  const { logger, site, certificateFor } = common;
+  const { config, clients, clock, certificate: first, prepare, listen, onChange, selfService } = options;
+  const { administration, logger, site, certificateFor } = options;
+  const common = administration && { ...administration, logger, ...(site && { site }) };
   let certificate = first;
   let isCertified = namesIn(first.certificate);
   const tls = () => ({ certificate, ...(certificateFor && { certificateFor }) });
   let further: readonly string[] = [];
   const isOursAt = (address: string) => (name: string) =>
     ['localhost', address, config.host.toLowerCase(), ...further].includes(name) || isCertified(name);
-  const ports = apiEndpoints(clients, config).map((place) => {
+  const ports = apiEndpoints(clients, config).flatMap((place) => {
+    if (common === undefined) return [];
     const { address, port, isTls } = place;
     if (!isTls && !isLoopback(address)) {
       logger.warn(
@@ -102,7 +101,7 @@ export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
       (await import('./http.ts')).createAdminApi({ ...common, port, isOurs, shared, ...(isTls && tls()) });
     return new HttpPort({ place, tls: isTls ? tls : undefined, loadApp, prepare, listen, clock, logger });
   });
-  if (site !== undefined && ports[0]?.place.address !== clients.address) {
+  if (common !== undefined && site !== undefined && ports[0]?.place.address !== clients.address) {
     const place = { address: clients.address, port: clients.api, isTls: false };
     const isWanted = (): boolean => site.settings().fqdn !== '';
     const loadApp = async (shared: BoundedServer) =>
@@ -116,6 +115,7 @@ export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
       place: pagePlace,
       tls,
       connections: selfServiceLimits.connections,
+      counts: options.counts,
       loadApp: async (shared) => {
         const { createSelfService } = await import('./self-service/self-service-app.ts');
         return createSelfService(selfService, { ...pagePlace, shared, isOurs: isOursAt(clients.address) });

@@ -1,7 +1,10 @@
 /**
  * Limits unauthenticated HTTP connections. At the limit the oldest one is closed, not the new one, so idle connections
  * cannot lock out an administrator, who sends a request at once. The server has its own idle timeout.
+ *
+ * The limits hold for the host. A process can close only its own connections, so one that has none admits one more.
  */
+import { Counts } from '../../base/shared/counts.ts';
 export interface BoundedConnection {
   /** Unique among the open connections. */
   readonly key: string;
@@ -14,22 +17,30 @@ export interface ConnectionLimits {
   readonly unauthenticatedPerAddress: number;
 }
 
+const ALL = 'unauthenticated';
+
 export class ConnectionBounds {
+  /** By address, and `ALL`. */
+  readonly #counts: Counts;
   readonly #limits: ConnectionLimits;
   /** The unauthenticated connections, oldest first: by key, and the keys of each address. */
   readonly #byKey = new Map<string, BoundedConnection>();
   readonly #byAddress = new Map<string, Set<string>>();
 
-  constructor(limits: ConnectionLimits) {
+  constructor(limits: ConnectionLimits, counts = new Counts()) {
+    this.#counts = counts;
     this.#limits = limits;
   }
 
   opened(connection: BoundedConnection): void {
     const { key, address } = connection;
     const { unauthenticated, unauthenticatedPerAddress } = this.#limits;
+    // The same client port may also be connected to another address of this host.
+    this.#forget(key);
     const ofAddress = this.#byAddress.get(address) ?? new Set();
-    if (ofAddress.size >= unauthenticatedPerAddress) this.#endFirst(ofAddress.keys());
-    else if (this.#byKey.size >= unauthenticated) this.#endFirst(this.#byKey.keys());
+    for (const counted of [address, ALL]) this.#counts.add(counted, 1);
+    if (this.#counts.total(address) > unauthenticatedPerAddress) this.#endFirst(ofAddress.keys());
+    else if (this.#counts.total(ALL) > unauthenticated) this.#endFirst(this.#byKey.keys());
     this.#byKey.set(key, connection);
     this.#byAddress.set(address, ofAddress.add(key));
   }
@@ -51,6 +62,7 @@ export class ConnectionBounds {
     const connection = this.#byKey.get(key);
     if (connection === undefined) return undefined;
     this.#byKey.delete(key);
+    this.#counts.release(connection.address, ALL);
     const ofAddress = this.#byAddress.get(connection.address);
     ofAddress?.delete(key);
     if (ofAddress?.size === 0) this.#byAddress.delete(connection.address);

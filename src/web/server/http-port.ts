@@ -9,6 +9,7 @@ import type { FastifyInstance } from 'fastify';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { errorCode, messageOf } from '../../base/problem.ts';
+import type { Counts } from '../../base/shared/counts.ts';
 import { type Listen, listenAt } from '../../base/wire/listen.ts';
 import type { ListeningPort } from '../../platform/network/extra-listeners.ts';
 import {
@@ -28,6 +29,8 @@ export interface HttpPortOptions {
   readonly tls?: (() => TlsOptions) | undefined;
   /** If absent, those of the administration port. */
   readonly connections?: PortLimits;
+  /** For a port that sibling processes also have. */
+  readonly counts?: Counts | undefined;
   readonly loadApp: (shared: BoundedServer) => Promise<FastifyInstance>;
   /** If absent, the port is always wanted. */
   readonly isWanted?: () => boolean;
@@ -80,9 +83,9 @@ export class HttpPort {
   }
 
   async #listen(): Promise<void> {
-    const { place, tls, connections, prepare, listen = listenAt, onChange, logger } = this.#options;
+    const { place, tls, connections, counts, prepare, listen = listenAt, onChange, logger } = this.#options;
     const { address, port } = place;
-    const listener: Listener = openServer(tls?.() ?? {}, connections);
+    const listener: Listener = openServer(tls?.() ?? {}, connections, counts);
     const { server } = listener;
     this.#listener = listener;
     server.on('request', (request, response) => void this.#respond(listener, request, response));

@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import type { SecureContext, SecureContextOptions } from 'node:tls';
 import { callbackify } from 'node:util';
 import { adminLimits } from '../../admin/limits.ts';
+import { Counts } from '../../base/shared/counts.ts';
 import { afterFirstBytes, onlyProtocol, writeInPieces } from '../../base/wire/tls-memory.ts';
 import { ConnectionBounds, type ConnectionLimits } from './connection-bounds.ts';
 
@@ -38,8 +39,9 @@ export interface BoundedServer {
 export function openServer(
   { certificate, certificateFor }: TlsOptions,
   connections: PortLimits = adminLimits.httpConnections,
+  counts = new Counts(),
 ): BoundedServer {
-  const bounds = new ConnectionBounds(connections);
+  const bounds = new ConnectionBounds(connections, counts);
   const { httpSilenceMs, httpRequestTimeoutMs } = adminLimits;
   const timeouts = {
     headersTimeout: httpSilenceMs,
@@ -61,9 +63,13 @@ export function openServer(
   server.maxConnections = connections.total;
   // This event has the TCP socket, so connections count even before their TLS handshake.
   server.on('connection', (socket: Socket) => {
+    if (!counts.take('open', connections.total)) return void socket.destroy();
     const key = connectionKey(socket);
     bounds.opened({ key, address: socket.remoteAddress ?? '', end: () => socket.destroy() });
-    socket.once('close', () => bounds.closed(key));
+    socket.once('close', () => {
+      counts.release('open');
+      bounds.closed(key);
+    });
   });
   return { server, bounds };
 }

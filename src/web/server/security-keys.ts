@@ -13,10 +13,10 @@
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import type { AuthenticationResponseJSON, RegistrationResponseJSON } from '@simplewebauthn/server';
-import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import { type SharedMap, type SharingOptions, unshared } from '../../base/shared/shared-state.ts';
 import { MINUTE_MS } from '../../base/units.ts';
 import { MAX_COMMENT_LENGTH } from '../../cluster/limits.ts';
 import type { SecurityKey } from '../../cluster/register/document-records.ts';
@@ -54,7 +54,7 @@ interface Question {
   readonly untilMs: number;
 }
 
-export interface SecurityKeysOptions {
+export interface SecurityKeysOptions extends SharingOptions {
   readonly acceptedDomains: () => readonly string[];
   readonly clock: Clock;
   readonly random: Random;
@@ -62,10 +62,15 @@ export interface SecurityKeysOptions {
 
 export class SecurityKeys {
   readonly #options: SecurityKeysOptions;
-  readonly #questions = new BoundedMap<string, Question>(limits.questions);
+  readonly #questions: SharedMap<Question>;
+  /** The tickets of each name, oldest first. Some may have been used. */
+  readonly #tickets: SharedMap<readonly string[]>;
 
   constructor(options: SecurityKeysOptions) {
+    const { sharedState = unshared } = options;
     this.#options = options;
+    this.#questions = sharedState.map('challenges', limits.questions);
+    this.#tickets = sharedState.map('tickets', limits.questions);
   }
 
   /** Creates a challenge for a login. Problem('KeyRefused') if none of the keys is for this site. */
@@ -118,8 +123,9 @@ export class SecurityKeys {
   /** Returns the ticket's challenge, which can be used only once. Problem('KeyRefused') */
   take(ticket: string, kind: Question['kind']): Question {
     const request = this.#questions.get(ticket);
-    this.#questions.delete(ticket);
-    if (request?.kind === kind && this.#options.clock.monotonicMs() < request.untilMs) return request;
+    // A sibling process may have read it too, but only one deletes it.
+    const isFirst = request !== undefined && this.#questions.delete(ticket);
+    if (isFirst && request.kind === kind && this.#options.clock.monotonicMs() < request.untilMs) return request;
     throw refused('use the key', 'the challenge has expired. Start again');
   }
 
@@ -178,8 +184,9 @@ export class SecurityKeys {
     const { clock, random } = this.#options;
     const ticket = random.bytes(16).toString('base64url');
     const untilMs = clock.monotonicMs() + limits.answerMs;
-    const own = [...this.#questions].filter(([, request]) => request.name === name);
-    for (const [oldest] of own.toReversed().slice(limits.questionsOfName - 1)) this.#questions.delete(oldest);
+    const own = [...(this.#tickets.get(name) ?? []).filter((each) => this.#questions.has(each)), ticket];
+    for (const oldest of own.slice(0, -limits.questionsOfName)) this.#questions.delete(oldest);
+    this.#tickets.set(name, own.slice(-limits.questionsOfName));
     this.#questions.set(ticket, { kind, name, credential, site, challenge: options.challenge, standsAlone, untilMs });
     return { ticket, options };
   }

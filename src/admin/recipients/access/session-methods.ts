@@ -22,6 +22,16 @@ const sessionSchema = v.object({
 });
 export type OpenSession = Checked<typeof sessionSchema>;
 
+export function mergeSessions(sessions: readonly OpenSession[]): readonly OpenSession[] {
+  const alike = Map.groupBy(sessions, (session) => JSON.stringify({ ...session, connections: 0, sinceMs: 0 }));
+  const merge = (one: OpenSession, other: OpenSession): OpenSession => ({
+    ...one,
+    connections: one.connections + other.connections,
+    sinceMs: Math.min(one.sinceMs, other.sinceMs),
+  });
+  return [...alike.values()].map((all) => all.reduce(merge));
+}
+
 /** Lists the sessions of the mailbox's owner, and those of delegates in the mailbox. */
 export const openSessionsMethod = defineMethod('open-sessions', {
   callers: commandHosts,

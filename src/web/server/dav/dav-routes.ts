@@ -25,7 +25,7 @@ export function addDavRoutes(app: FastifyInstance, options: DavRouteOptions): vo
   const protocol: HttpProtocol = {
     ...options,
     name: 'CalDAV or CardDAV',
-    slots: new RequestSlots(),
+    slots: new RequestSlots(options),
     disabled: () =>
       new Problem(
         'DavDisabled',

@@ -1,7 +1,7 @@
 /** Runs the handler of an authenticated request's method, and sends its response. */
 import { once } from 'node:events';
-import { BoundedMap } from '../../../base/bounded-map.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
+import { unshared } from '../../../base/shared/shared-state.ts';
 import type { UserRequest } from '../jmap/user-requests.ts';
 import { DirectoryBook } from './directory-book.ts';
 import type { DavParts, DavResponse, Exchange } from './exchange.ts';
@@ -51,9 +51,10 @@ const COMMON_HEADERS = {
   'cache-control': 'no-store',
 };
 
-export function davServer({ dav, addressList, clock }: DavParts): (request: UserRequest) => Promise<void> {
-  const directory = new DirectoryBook(addressList);
-  const incompleteSinceMs = new BoundedMap<string, number>(limits.incompleteHomes);
+export function davServer(parts: DavParts): (request: UserRequest) => Promise<void> {
+  const { dav, addressList, clock, sharedState = unshared } = parts;
+  const directory = new DirectoryBook(addressList, sharedState);
+  const incompleteSinceMs = sharedState.map<number>('incomplete homes', limits.incompleteHomes);
   return async (incoming) => {
     const { request } = incoming;
     const plain = { ...incoming.user, remoteAddress: request.ip };

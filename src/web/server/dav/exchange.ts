@@ -1,8 +1,8 @@
 /** One authenticated request as its handler gets it, and the reading of its headers and body. */
 import type { FastifyRequest } from 'fastify';
-import type { BoundedMap } from '../../../base/bounded-map.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { Problem } from '../../../base/problem.ts';
+import type { SharedMap, SharingOptions } from '../../../base/shared/shared-state.ts';
 import { calendarLimits } from '../../../calendar/limits.ts';
 import { contactLimits } from '../../../contacts/limits.ts';
 import type { AddressList } from '../../../dav/directory/address-list.ts';
@@ -16,7 +16,7 @@ import type { Path } from './urls.ts';
 import type { XmlElement } from './xml.ts';
 import { parseXml } from './xml-parser.ts';
 
-export interface DavParts {
+export interface DavParts extends SharingOptions {
   readonly dav: DavClient;
   readonly addressList: AddressList;
   readonly clock: Clock;
@@ -29,7 +29,7 @@ export interface Exchange extends DavParts {
   readonly path: Path;
   readonly directory: DirectoryBook;
   /** By user: since when her shared collections cannot all be listed. */
-  readonly incompleteSinceMs: BoundedMap<string, number>;
+  readonly incompleteSinceMs: SharedMap<number>;
 }
 
 export interface DavResponse {

@@ -8,6 +8,7 @@ import { setImmediate as yieldTurn } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Logger } from '../../../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
+import type { SharingOptions } from '../../../base/shared/shared-state.ts';
 import type { DavClient } from '../../../dav/front/dav-client.ts';
 import type { PublishedFiles } from '../../../dav/publishing/published-files.ts';
 import { PUBLISHED_PREFIX, type PublishedKey, parsePublishedPath } from '../../../dav/publishing/published-path.ts';
@@ -16,7 +17,7 @@ import type { AccountPolicy } from '../../../settings/account-policy.ts';
 import { requestKinds } from '../jmap/limits.ts';
 import { RequestSlots } from '../jmap/request-slots.ts';
 
-export interface PublishedRouteOptions {
+export interface PublishedRouteOptions extends SharingOptions {
   readonly dav: DavClient;
   readonly authenticator: Pick<Authenticator, 'isEnabledInDirectory'>;
   readonly accountPolicy: () => Pick<AccountPolicy, 'allowsPublishing'>;
@@ -30,7 +31,7 @@ const RETRY_AFTER_SECONDS = 60;
 
 export function addPublishedRoutes(app: FastifyInstance, options: PublishedRouteOptions): void {
   const { dav, authenticator, accountPolicy, logger } = options;
-  const slots = new RequestSlots();
+  const slots = new RequestSlots(options);
   let files: PublishedFiles | undefined;
   const find = async (key: PublishedKey, { headers, ip }: FastifyRequest): Promise<Found> => {
     const state = await dav.published('publishedState', key);

@@ -198,8 +198,10 @@ export function unlessTemporary(error: unknown): undefined {
  */
 function checkComplete({ incompleteSinceMs, clock, user }: Exchange, area: Area, isComplete: boolean): void {
   const key = `${area} ${user.guid}`;
-  if (isComplete) return void incompleteSinceMs.delete(key);
-  const sinceMs = incompleteSinceMs.get(key) ?? clock.monotonicMs();
+  const knownMs = incompleteSinceMs.get(key);
+  if (isComplete && knownMs !== undefined) incompleteSinceMs.delete(key);
+  if (isComplete) return;
+  const sinceMs = knownMs ?? clock.monotonicMs();
   incompleteSinceMs.set(key, sinceMs);
   if (clock.monotonicMs() - sinceMs < limits.incompleteHomeMs)
     throw temporaryProblem('Busy', 'Cannot list the shared collections: a storage group does not respond.');

@@ -16,6 +16,7 @@ import { ByteWriter } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
+import type { SharingOptions } from '../../../base/shared/shared-state.ts';
 import { mailboxGuid } from '../../../copy-api/copy-protocol.ts';
 import type { DavClient } from '../../../dav/front/dav-client.ts';
 import type { DavUser, Target } from '../../../dav/protocol.ts';
@@ -25,7 +26,7 @@ import { requestKinds } from '../jmap/limits.ts';
 import { RequestSlots } from '../jmap/request-slots.ts';
 import { slowUploads } from '../jmap/slow-uploads.ts';
 
-export interface TransferOptions {
+export interface TransferOptions extends SharingOptions {
   readonly dav: DavClient;
   /** Throws the Problem that refuses the request. */
   readonly authenticate: (request: FastifyRequest) => Promise<DavUser>;
@@ -55,7 +56,7 @@ const routes = [
 ] as const;
 
 export function addTransferRoutes(app: FastifyInstance, options: TransferOptions): void {
-  const slots = new RequestSlots();
+  const slots = new RequestSlots(options);
   const allowSlowUpload = slowUploads(app.server, options.clock);
   void app.register(async (scope) => {
     scope.removeAllContentTypeParsers();

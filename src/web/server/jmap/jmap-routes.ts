@@ -52,7 +52,7 @@ export function addJmapRoutes(app: FastifyInstance, options: JmapRouteOptions): 
   const { clock, isEnabled, traffic } = options;
   const front = new JmapFrontEnd(options);
   const writers = new EventWriters(clock, isEnabled);
-  const slots = new RequestSlots();
+  const slots = new RequestSlots(options);
   const protocol = { ...options, ...refusals, name: 'JMAP', counts: traffic.requests, slots };
   traffic.streams = () => slots.count('events');
   const allowSlowUpload = slowUploads(app.server, clock);

@@ -1,36 +1,36 @@
 /** Limits the concurrent HTTP requests of each user, and of all users together. */
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
+import type { Counts } from '../../../base/shared/counts.ts';
+import { type SharingOptions, unshared } from '../../../base/shared/shared-state.ts';
 import { limitExceeded } from '../../../jmap/front/request.ts';
 import { type RequestKind, requestKinds } from './limits.ts';
 
 export class RequestSlots {
   /** By kind, and by kind and user. */
-  readonly #counts = new Map<string, number>();
+  readonly #counts: Counts;
+
+  constructor({ sharedState = unshared }: SharingOptions) {
+    this.#counts = sharedState.counts('requests');
+  }
 
   async run<T>(kind: RequestKind, userGuid: string, work: () => Promise<T>): Promise<T> {
     const { perUser, total } = requestKinds[kind];
     const userKey = `${kind} ${userGuid}`;
-    if (this.count(userKey) >= perUser) throw tooMany(kind);
-    if (this.count(kind) >= total)
+    if (!this.#counts.take(userKey, perUser)) throw tooMany(kind);
+    if (!this.#counts.take(kind, total)) {
+      this.#counts.release(userKey);
       throw temporaryProblem('Busy', `Cannot accept a request: ${total} ${kind} requests are open.`);
-    this.#add([kind, userKey], 1);
+    }
     try {
       return await work();
     } finally {
-      this.#add([kind, userKey], -1);
+      this.#counts.release(kind, userKey);
     }
   }
 
-  count(key: string): number {
-    return this.#counts.get(key) ?? 0;
-  }
-
-  #add(keys: readonly string[], step: number): void {
-    for (const key of keys) {
-      const count = this.count(key) + step;
-      if (count === 0) this.#counts.delete(key);
-      else this.#counts.set(key, count);
-    }
+  /** In this process. */
+  count(kind: RequestKind): number {
+    return this.#counts.own(kind);
   }
 }
 

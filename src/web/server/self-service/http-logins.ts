@@ -1,7 +1,7 @@
 /** Authenticates the requests of HTTP protocols such as JMAP by their Authorization header. */
-import { BoundedMap } from '../../../base/bounded-map.ts';
 import type { Cancel } from '../../../base/clock.ts';
 import { isProblem } from '../../../base/problem.ts';
+import { unshared } from '../../../base/shared/shared-state.ts';
 import type { LoginRequest } from '../../../directory/login/authentication.ts';
 import { parseAppToken } from '../../../directory/sign-in/tokens.ts';
 import type { StoredSession, WebSessions } from '../../../directory/sign-in/web-sessions.ts';
@@ -71,8 +71,8 @@ function bySession(session: StoredSession | undefined, protocol: LoginProtocol):
   return { outcome: 'ok', guid, address, mailboxId, storageGroup: finder.storageGroup, watch };
 }
 
-function passwordLogins({ authenticator, clock, onLogin, watch }: UserLoginsOptions) {
-  const countedUntilMs = new BoundedMap<string, number>(limits.httpClients);
+function passwordLogins({ authenticator, clock, onLogin, watch, sharedState = unshared }: UserLoginsOptions) {
+  const countedUntilMs = sharedState.map<number>('counted logins', limits.httpClients);
   return async (request: LoginRequest, protocol: LoginProtocol): Promise<HttpLogin> => {
     // After a 503, Thunderbird never sends a new contact again.
     const verified = await authenticator.verify({ ...request, outlastsFailover: protocol === 'DAV' });

@@ -9,6 +9,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../../base/problem.ts';
 import type { Random } from '../../../base/random.ts';
+import type { SharingOptions } from '../../../base/shared/shared-state.ts';
 import type { WebRequest, WebResponse } from '../../../base/wire/web-request.ts';
 import type { OpenIdProvider } from '../../../copy-api/accounts/sign-in-methods.ts';
 import type { KnownGroups } from '../../../directory/known-groups.ts';
@@ -18,7 +19,7 @@ import type { BrowserPlace } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import { type Claims, isGoogle, needsUserInfo, refused, userOf, withUserInfo } from './provider-claims.ts';
 
-export interface OpenIdOptions extends KnownGroups {
+export interface OpenIdOptions extends KnownGroups, SharingOptions {
   readonly webRequest: (request: WebRequest) => Promise<WebResponse>;
   readonly clock: Clock;
   readonly random: Random;
@@ -31,11 +32,12 @@ type Step<T> = (library: Library, configuration: Configuration, provider: OpenId
 /** Its methods throw Problem('LoginRefused'), and a temporary one while no storage group responds. */
 export class OpenIdClient {
   readonly #options: OpenIdOptions;
-  readonly #turns = new HashScheduler(limits.providerLogins);
+  readonly #turns: HashScheduler;
   #cached: { readonly key: string; readonly untilMs: number; readonly configuration: Configuration } | undefined;
 
   constructor(options: OpenIdOptions) {
     this.#options = options;
+    this.#turns = new HashScheduler(limits.providerLogins, options.sharedState?.counts('provider logins'));
   }
 
   /** Null if no provider is set. */

@@ -12,6 +12,8 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { Random } from '../../../base/random.ts';
+import type { Counts } from '../../../base/shared/counts.ts';
+import { unshared } from '../../../base/shared/shared-state.ts';
 import { AddressList, type AddressListOptions } from '../../../dav/directory/address-list.ts';
 import { DavClient } from '../../../dav/front/dav-client.ts';
 import { WebSessions } from '../../../directory/sign-in/web-sessions.ts';
@@ -124,11 +126,11 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
 
 function addActions(
   app: FastifyInstance,
-  { logger, ...parts }: ActionParts & { readonly logger: Logger },
+  { logger, sharedState = unshared, ...parts }: ActionParts & Pick<SelfServiceOptions, 'logger' | 'sharedState'>,
   userOf: (request: FastifyRequest) => Promise<SessionUser>,
 ): void {
   const people = new WeakMap<FastifyRequest, SessionUser>();
-  const underWay = new Map<string, number>();
+  const underWay = sharedState.counts('actions');
   // Before the body is read.
   const onRequest = async (request: FastifyRequest): Promise<void> => {
     people.set(request, await userOf(request));
@@ -148,18 +150,12 @@ function addActions(
     });
 }
 
-async function amongFew<T>(underWay: Map<string, number>, guid: string, work: () => Promise<T>): Promise<T> {
-  const add = (step: number): void => {
-    const count = (underWay.get(guid) ?? 0) + step;
-    if (count === 0) underWay.delete(guid);
-    else underWay.set(guid, count);
-  };
-  if ((underWay.get(guid) ?? 0) >= limits.requestsAtOnce) throw tryAgain();
-  add(1);
+async function amongFew<T>(underWay: Counts, guid: string, work: () => Promise<T>): Promise<T> {
+  if (!underWay.take(guid, limits.requestsAtOnce)) throw tryAgain();
   try {
     return await work();
   } finally {
-    add(-1);
+    underWay.release(guid);
   }
 }
 

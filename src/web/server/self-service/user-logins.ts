@@ -6,6 +6,7 @@
 import { present } from '../../../base/assert.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
+import type { SharingOptions } from '../../../base/shared/shared-state.ts';
 import { accessMethods } from '../../../copy-api/accounts/access-methods.ts';
 import { ownerMethods } from '../../../copy-api/accounts/owner-methods.ts';
 import type { OpenIdProvider } from '../../../copy-api/accounts/sign-in-methods.ts';
@@ -26,7 +27,7 @@ import type { BrowserPlace, KeyChallenge } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import type { SessionUser } from './session-user.ts';
 
-export interface UserLoginsOptions extends KnownGroups {
+export interface UserLoginsOptions extends KnownGroups, SharingOptions {
   readonly authenticator: Authenticator;
   readonly clock: Clock;
   readonly keys: SecurityKeys;
@@ -64,11 +65,12 @@ const linkRefusals: Readonly<Record<LinkRefusal, string>> = {
 export class UserLogins {
   readonly #options: UserLoginsOptions;
   readonly #sessions: WebSessions;
-  readonly #hashes = new HashScheduler(limits.hashes);
+  readonly #hashes: HashScheduler;
 
   constructor(options: UserLoginsOptions, sessions: WebSessions) {
     this.#options = options;
     this.#sessions = sessions;
+    this.#hashes = new HashScheduler(limits.hashes, options.sharedState?.counts('new passwords'));
   }
 
   /** The organisation's minimum can only raise that of the page. */
