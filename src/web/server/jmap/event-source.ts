@@ -1,5 +1,6 @@
 /** Push as server-sent events (RFC 8620 7.3). */
 import type { FastifyRequest } from 'fastify';
+import { isProblem } from '../../../base/problem.ts';
 import { type Exchange, invalidVariable, urlVariable } from './exchange.ts';
 import { httpLimits } from './limits.ts';
 
@@ -17,7 +18,12 @@ export async function streamEvents(exchange: Exchange): Promise<undefined> {
       writer.sendState({ '@type': 'StateChange', changed }, eventId);
       if (closesAfterState) writer.end();
     },
-    onFailure: failed.reject,
+    onFailure: (error) => {
+      // The copy may report the loss of access before `watch` does, and the stream must end in the same way.
+      const isRevoked = isProblem(error, 'JmapDisabled') || isProblem(error, 'AccountNotFound');
+      if (isRevoked && reply.raw.headersSent) writer.end();
+      else failed.reject(error);
+    },
   });
   const stopWatching = watch(() => writer.end());
   try {

@@ -202,3 +202,10 @@ test('JMAP over HTTP: events: honour types, closeafter, Last-Event-ID and ping, 
   await until(() => traffic.streams() === 0);
   assert.equal((await get(`${path}-1`)).status, 400);
 });
+
+test('JMAP over HTTP: events: the copy is first to report that JMAP is off: the response ends properly', async (t) => {
+  const { get, jo } = await serve(t);
+  const response = await get('/jmap/events');
+  await jo.store.recipients.change(jo.mailbox.id, { settings: { isJmapEnabled: false } });
+  assert.match(await response.text(), /^(:\n\n)+$/);
+});
