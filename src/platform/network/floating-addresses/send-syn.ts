@@ -34,10 +34,16 @@ export const sendSyn: SendSyn = ({ address, port, client, clientPort }, onEnded)
     socket.on('error', (error) => errorCode(error) === 'ECONNREFUSED' && onEnded());
     socket.once('connect', () => onEnded(socket.setNoDelay()));
     socket.connect({ host: client, port: clientPort });
-    return () => void socket.destroy();
+    return () => void (hasPeer(socket) || socket.destroy());
   } catch (error) {
     // The address is not usable yet, or the process has no file descriptor left. The caller tries again.
     if (errorCode(error) === undefined) throw error;
     return nothingToCancel;
   }
 };
+
+/** Whether the SYNs have crossed. Node's own state lags behind the kernel's while the process is busy. */
+function hasPeer(socket: net.Socket): boolean {
+  const { _handle: handle } = socket as unknown as { _handle: { getpeername(peer: object): number } | null };
+  return handle?.getpeername({}) === 0;
+}

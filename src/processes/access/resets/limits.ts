@@ -14,10 +14,11 @@ export const resetLimits = {
   reportTimeoutMs: 2_000,
   reconnectMs: 1_000,
   /**
-   * The pause before each round of SYNs. Linux answers only one such SYN in 500 ms. The late rounds are for a network
-   * that is slow to follow the address.
+   * The pause before each round of SYNs. Linux answers only one such SYN in 500 ms. A neighbour may ignore the first
+   * second's announcements, so the early rounds follow the repeated ones (held-addresses.ts). The late rounds are for a
+   * cloud that is slow to move the address.
    */
-  roundPausesMs: [0, 600, 1_500, 6_000, 20_000],
+  roundPausesMs: [0, 700, 600, 900, 6_000, 20_000],
   listenPollMs: 50,
   synsPerTurn: 256,
   /** The sockets that wait for a client's response, and for how long. */
