@@ -3,18 +3,21 @@
  * served.
  */
 
+import assert from 'node:assert/strict';
 import { availableParallelism, loadavg } from 'node:os';
 import type { TestContext } from 'node:test';
 import { waitFor } from '../support/wait.ts';
 import { IS_TIMED } from './chosen.ts';
 import type { Fault, Where } from './faults.ts';
-import { Machines, type Shape } from './machines.ts';
+import { Machines, NODES, type Shape } from './machines.ts';
 
 const SERVER = ['192.0.2.20', '2001:db8::20'] as const;
 /** With less than a GiB free the checks would complain. */
 const DISK_MIB = 2_048;
 
 const LONGEST_GAP_MS = 5_000;
+/** From the move of an address until a waiting client has lost its connection. */
+const LONGEST_NOTICE_MS = 1_000;
 /** For each processor. Beyond it a host waits for seconds until it may do anything, and its lease ends meanwhile. */
 const MOST_LOAD = 3;
 
@@ -65,5 +68,24 @@ export async function strike(machines: Machines, { name, fault, where, serving }
     return isMoved[fault.moves] || undefined;
   });
   await machines.untilCalm(fromMs);
+  checkLosses(machines, name, fromMs);
   return { send: machines.gap('send', fromMs, Date.now()), read: machines.gap('read', fromMs, Date.now()) };
+}
+
+/** A waiting client loses its connection soon after its address has moved, and otherwise keeps it. */
+export function checkLosses(machines: Machines, name: string, fromMs: number): void {
+  const moves = NODES.flatMap((node) => machines.takings(node)).filter(({ atMs }) => atMs >= fromMs);
+  for (const { protocol, address, atMs } of machines.waiting.losses(fromMs)) {
+    const what = `${name}: ${protocol} at ${address} lost its connection`;
+    const takenMs = Math.min(...moves.filter((move) => move.address === address).map((move) => move.atMs));
+    assert(Number.isFinite(takenMs) || !isTooLong(Number.POSITIVE_INFINITY), `${what}, although nothing moved`);
+    // The client's kernel may ignore the announcements for a second. A new connection shows when it has followed.
+    const served = machines.attempts.find(
+      (each) => each.address === address && each.outcome === 'acknowledged' && each.endMs > takenMs,
+    );
+    if (served === undefined) continue;
+    const told = `${what} ${atMs - takenMs} ms after the move, and a new one was served after ${served.endMs - takenMs}`;
+    console.log(`# ${told}`);
+    assert(!isTooLong(atMs - served.endMs, LONGEST_NOTICE_MS), told);
+  }
 }

@@ -24,7 +24,6 @@ test('machines: async, the plug of the node with the address is pulled: no ackno
   await machines.cmdlet('Suspend-StorageGroupCopy', GROUP, '-Force');
   await untilSent(machines, LOST_MESSAGES);
   await machines.cutPower(serving);
-  for (const card of ['eth0', 'eth1']) machines.lab.pull(serving, card);
   await machines.cmdlet('Resume-StorageGroupCopy', GROUP);
   await machines.untilServed((active) => active === other);
   const [loss] = await machines.cmdlet('Get-LossReport');
@@ -36,8 +35,7 @@ test('machines: async, the plug of the node with the address is pulled: no ackno
     return /in the transport dumpster of this hub alone/.test(String(row?.['Error'])) || undefined;
   });
   await machines.assertNothingLost();
-  for (const card of ['eth0', 'eth1']) machines.lab.plug(serving, card);
-  machines.start(serving);
+  machines.restorePower(serving);
   // QueueRedundancy too: the mail of the time in between has been copied.
   await machines.untilHealthy();
 });

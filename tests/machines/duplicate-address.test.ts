@@ -1,23 +1,13 @@
 /** A machine that nobody expected has the address of the server, too. People are led back, and administrators told. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { hasProgram } from '../../scripts/peers.ts';
 import { skipWithoutLab } from '../support/network-lab.ts';
 import { runProgram } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 import { startMachines } from './blow.ts';
-import type { Machines } from './machines.ts';
 
 const QUIET_MS = 12_000;
-
-/** As its log has it. */
-function takenMs(machines: Machines, holder: string): number {
-  const lines = readFileSync(join(machines.root, `${holder}.out`), 'utf8').split('\n');
-  const taken = lines.findLast((line) => line.includes('"this host has the address of the server"'));
-  return Date.parse((JSON.parse(taken ?? '{}') as { time: string }).time);
-}
 
 async function meetStranger(t: TestContext, address: string, length: number): Promise<void> {
   const machines = await startMachines(t);
@@ -32,7 +22,7 @@ async function meetStranger(t: TestContext, address: string, length: number): Pr
   const holder = await machines.untilHealthy();
   // Who has taken it a moment ago announces it every second.
   await waitFor('the holder has had it for a while', async () =>
-    Date.now() - takenMs(machines, holder) > QUIET_MS ? true : undefined,
+    Date.now() - (machines.takings(holder).at(-1)?.atMs ?? 0) > QUIET_MS ? true : undefined,
   );
   const hardwareOfHolder = lab.hardwareAddress(holder, 'eth0');
   const hardwareOfStranger = lab.hardwareAddress('stranger', 'eth0');

@@ -41,7 +41,7 @@ const mute = (moves: Moved, card: string): Fault => ({
 
 const powerCut = (moves: Moved): Fault => ({
   begin: (machines, host) => machines.cutPower(host),
-  end: (machines, host) => machines.start(host),
+  end: (machines, host) => machines.restorePower(host),
   moves,
 });
 

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, openSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -23,8 +23,10 @@ import { HOLDFAST, runProgram } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 import { ANNA, type Attempt } from './client-program.ts';
 import { FENCE_PORT, FILES_PORT } from './shared-files.ts';
+import { WaitingClients } from './waiting-clients.ts';
 
 const CLIENT = fileURLToPath(new URL('./client-program.ts', import.meta.url));
+const WAITERS = fileURLToPath(new URL('./waiting-program.ts', import.meta.url));
 const REAPER = fileURLToPath(new URL('../support/reaper.ts', import.meta.url));
 export const NODES = ['mbx01-node1', 'mbx01-node2'] as const;
 const FILE_SERVER = fileURLToPath(new URL('./file-server.ts', import.meta.url));
@@ -111,6 +113,7 @@ export class Machines {
   readonly root: string;
   readonly lab = new NetworkLab(['public', 'private']);
   readonly attempts: Attempt[] = [];
+  readonly waiting: WaitingClients;
   readonly #services = new Map<string, ChildProcess>();
   readonly #shape: Shape;
   readonly #program: string;
@@ -119,6 +122,7 @@ export class Machines {
   private constructor(t: Owner, shape: Shape) {
     this.root = mkdtempSync(join(shape.parent ?? tmpdir(), 'holdfast-lab-'));
     this.#shape = shape;
+    this.waiting = new WaitingClients(shape.reachedAt);
     this.#program = shape.program ?? HOLDFAST;
     const reaper = spawn(process.execPath, [REAPER, this.root], {
       detached: true,
@@ -152,15 +156,20 @@ export class Machines {
     return machines;
   }
 
-  /** The same, and the client is at work. */
+  /** The same, and the client is at work, while others wait for its mail. */
   static async start(t: TestContext, shape: Shape): Promise<Machines> {
     const machines = await Machines.startIdle(t, shape);
-    const client = machines.#client('load', ...shape.reachedAt, ...(shape.alsoReadAt ?? []).map((each) => `+${each}`));
+    const onlyRead = (shape.alsoReadAt ?? []).map((each) => `+${each}`);
+    const client = machines.#client(CLIENT, 'load', ...shape.reachedAt, ...onlyRead);
     machines.#load = client;
     t.after(() => client.kill('SIGKILL'));
-    assert(client.stdout !== null);
+    const waiters = machines.#client(WAITERS, ...shape.reachedAt);
+    t.after(() => waiters.kill('SIGKILL'));
+    assert(client.stdout !== null && waiters.stdout !== null);
+    machines.waiting.read(waiters.stdout);
     createInterface(client.stdout).on('line', (line) => machines.attempts.push(JSON.parse(line) as Attempt));
     await waitFor('the client is served', () => Promise.resolve(machines.attempts[5]));
+    await machines.untilWaitersHear();
     return machines;
   }
 
@@ -281,11 +290,18 @@ export class Machines {
     if (service?.pid !== undefined) signalHost(service.pid, 'SIGKILL');
   }
 
-  /** All of it at once, as when the power goes. */
+  /** The cables go dead before the processes end, because a machine without power closes no connection. */
   async cutPower(host: string): Promise<void> {
     const service = this.#services.get(host);
-    if (service?.pid !== undefined) process.kill(-service.pid, 'SIGKILL');
+    process.kill(-this.processGroup(host), 'SIGSTOP');
+    for (const card of this.lab.cardsOf(host)) this.lab.pull(host, card);
+    process.kill(-this.processGroup(host), 'SIGKILL');
     await waitFor(`${host} has ended`, () => Promise.resolve(service?.signalCode ?? undefined));
+  }
+
+  restorePower(host: string): void {
+    for (const card of this.lab.cardsOf(host)) this.lab.plug(host, card);
+    this.start(host);
   }
 
   /** Asked from the client's machine. */
@@ -358,8 +374,8 @@ export class Machines {
   }
 
   /** Its last word tells whose it is, for whoever clears up. */
-  #client(...words: readonly string[]): ChildProcess {
-    const at = ['netns', 'exec', this.lab.space('client'), process.execPath, CLIENT, ...words, this.root];
+  #client(program: string, ...words: readonly string[]): ChildProcess {
+    const at = ['netns', 'exec', this.lab.space('client'), process.execPath, program, ...words, this.root];
     return spawn('ip', at, { stdio: ['ignore', 'pipe', 'inherit'] });
   }
 
@@ -370,6 +386,26 @@ export class Machines {
       const isCalm = WHAT.every((what) => this.gap(what, nowMs - CALM_MS, nowMs) < CALM_MS / 2);
       return Promise.resolve((nowMs - fromMs > LOOK_FOR_MS && isCalm) || undefined);
     });
+    await this.untilWaitersHear();
+  }
+
+  /** Until no waiting client is left on a dead connection. The client must be sending. */
+  async untilWaitersHear(): Promise<void> {
+    const sinceMs = Date.now();
+    const isServed = (address: string, port: number): boolean =>
+      [...NODES, this.third].some((host) => this.lab.serves(host, address, port));
+    await this.waitFor('the waiting clients hear of new mail', async () => {
+      const left = this.waiting.leftBehind(sinceMs, isServed);
+      if (left.length === 0) return true;
+      throw new Error(`still waiting: ${left.join(', ')}`);
+    });
+  }
+
+  /** When the host has taken which floating address, according to its log. */
+  takings(host: string): readonly { readonly address: string; readonly atMs: number }[] {
+    const lines = readFileSync(this.logOf(host), 'utf8').match(/^.*"this host has the address of the server".*$/gm);
+    const entries = (lines ?? []).map((line) => JSON.parse(line) as { address: string; time: string });
+    return entries.map(({ address, time }) => ({ address, atMs: Date.parse(time) }));
   }
 
   /** The longest time in which nobody got an answer at one of the addresses. */
@@ -388,9 +424,10 @@ export class Machines {
     await this.waitFor('enough mail is acknowledged', async () =>
       this.attempts.filter(({ what, outcome }) => what === 'send' && outcome === 'acknowledged').at(MIN_MESSAGES),
     );
+    await this.untilWaitersHear();
     this.#load?.kill('SIGKILL');
     await waitFor('the client has ended', () => Promise.resolve(this.#load?.signalCode ?? undefined));
-    const reader = this.#client('read', ...this.#shape.reachedAt);
+    const reader = this.#client(CLIENT, 'read', ...this.#shape.reachedAt);
     let text = '';
     reader.stdout?.on('data', (bytes: Buffer) => {
       text += bytes.toString('utf8');

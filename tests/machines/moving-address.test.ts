@@ -9,7 +9,7 @@ import { test } from 'node:test';
 import { skipWithoutLab } from '../support/network-lab.ts';
 import { summarise } from '../support/probe.ts';
 import { waitFor } from '../support/wait.ts';
-import { type Blow, type Gaps, hostAt, isTooLong, startMachines, strike } from './blow.ts';
+import { type Blow, checkLosses, type Gaps, hostAt, isTooLong, startMachines, strike } from './blow.ts';
 import { isChosen } from './chosen.ts';
 import { type Fault, faults, type Where } from './faults.ts';
 import { Machines, WHAT } from './machines.ts';
@@ -51,10 +51,16 @@ interface WithAfter extends Gaps {
   readonly after: number;
 }
 
-async function gapAfter(machines: Machines, { fault, where }: Omit<Blow, 'serving'>, serving: string): Promise<number> {
+async function gapAfter(
+  machines: Machines,
+  { name, fault, where }: Omit<Blow, 'serving'>,
+  serving: string,
+): Promise<number> {
   const fromMs = Date.now();
   fault.end?.(machines, hostAt(machines, where, serving));
   await machines.untilHealthy();
+  await machines.untilWaitersHear();
+  checkLosses(machines, `${name}, afterwards`, fromMs);
   return Math.max(...WHAT.map((what) => machines.gap(what, fromMs, Date.now())));
 }
 
@@ -80,7 +86,10 @@ async function refuseUnfitAddresses(machines: Machines): Promise<void> {
 async function moveByProgram(machines: Machines): Promise<void> {
   const program = join(machines.root, 'move-address');
   const notes = join(machines.root, 'moved');
-  const action = '[ "$1" = add ] && ip addr replace "$2" dev eth0 || ip addr del "$2" dev eth0';
+  // A cloud's network follows the address without an announcement.
+  const reroute = `ip -n ${machines.lab.space('client')} neigh flush all`;
+  const add = `ip addr replace "$2" dev eth0 nodad && ${reroute}`;
+  const action = `if [ "$1" = add ]; then ${add}; else ip addr del "$2" dev eth0; fi`;
   writeFileSync(program, `#!/bin/sh\necho "$1 $2" >> ${notes}\n${action}\n`, { mode: 0o755 });
   await machines.cmdlet('Set-ClusteredMailboxServer', 'mbx01', '-AddressCommand', program);
   const fromMs = Date.now();
@@ -91,6 +100,14 @@ async function moveByProgram(machines: Machines): Promise<void> {
     return Promise.resolve(served.length > 4 ? true : undefined);
   });
   assert.match(readFileSync(notes, 'utf8'), /^add 192\.0\.2\.20$/m);
+  const serving = await machines.untilHealthy();
+  const fault = faults['the node that serves']['the power goes'];
+  await strike(machines, {
+    name: 'the power goes, and a program moves the address',
+    fault,
+    where: 'the node that serves',
+    serving,
+  });
 }
 
 test('machines: the only front end, on a machine of its own, loses the node that serves: the mail moves to the one that it finds', {

@@ -32,6 +32,7 @@ test('machines: the owner of shared files is cut off while it writes: the other 
     const fromMs = Date.now();
     for (const card of ['eth0', 'eth1']) machines.lab.pull(owner, card);
     const next = await machines.untilServed((active) => active !== owner);
+    await machines.untilWaitersHear();
     for (const card of ['eth0', 'eth1']) machines.lab.plug(owner, card);
     await pause(LATE_MS);
     assert.equal(await machines.untilServed(), next);

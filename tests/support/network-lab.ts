@@ -68,6 +68,11 @@ export class NetworkLab {
     ip('-n', this.space(machine), 'addr', 'del', address, 'dev', card);
   }
 
+  /** Has the effect of an announcement: the machine asks again who has an address. */
+  forgetNeighbours(machine: string): void {
+    ip('-n', this.space(machine), 'neigh', 'flush', 'all');
+  }
+
   hardwareAddress(machine: string, card: string): string {
     const words = ['-n', this.space(machine), '-o', 'link', 'show', 'dev', card];
     return / link\/ether (\S+)/.exec(execFileSync('ip', words, { encoding: 'utf8' }))?.[1] ?? '';
@@ -85,6 +90,20 @@ export class NetworkLab {
 
   plug(machine: string, card: string): void {
     ip('-n', this.#switch, 'link', 'set', this.#end(machine, card), 'up');
+  }
+
+  cardsOf(machine: string): readonly string[] {
+    return [...this.#ends.keys()].flatMap((name) =>
+      name.startsWith(`${machine} `) ? name.slice(machine.length + 1) : [],
+    );
+  }
+
+  /** Whether the machine has the address, and an established connection there with a client's port. */
+  serves(machine: string, address: string, clientPort: number): boolean {
+    const shows = (program: string, ...words: readonly string[]): boolean =>
+      execFileSync('ip', ['netns', 'exec', this.space(machine), program, ...words], { stdio: 'pipe' }).length > 0;
+    const connection = ['state', 'established', 'src', `[${address}]`, 'dport', '=', `:${clientPort}`];
+    return shows('ip', 'addr', 'show', 'to', address) && shows('ss', '-Htn', ...connection);
   }
 
   /** Nothing passes, and the card knows of nothing: a switch that has lost its mind. */

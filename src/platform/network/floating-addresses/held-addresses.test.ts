@@ -13,10 +13,14 @@ function twoHosts() {
   const clock = new ManualClock();
   const cloud = { assignedTo: '', calls: [] as string[], isCut: false, refusesTwice: false, addsToRefuse: 0 };
   const listening = new Map<string, readonly string[]>();
+  const told: string[] = [];
   const host = (name: string, other: () => HeldAddresses) =>
     new HeldAddresses({
       neighbours: () => [],
-      listenAt: (addresses) => void listening.set(name, addresses),
+      listenAt: (addresses, announced) => {
+        listening.set(name, addresses);
+        told.push(`${addresses.join()} / ${announced.join()}`);
+      },
       runCommand: async (_program, verb) => {
         cloud.calls.push(`${name} ${verb}`);
         const isRefused =
@@ -43,7 +47,7 @@ function twoHosts() {
     old.hold([]);
     await pass(2_000);
   };
-  return { cloud, next, pass, move, listening };
+  return { cloud, next, pass, move, listening, told };
 }
 
 test('cloud address: a late remove is followed by another add, and then the program is left alone', async () => {
@@ -96,4 +100,13 @@ test('cloud address: the cloud refuses the repeated add for a while: it is repor
   cloud.addsToRefuse = 5;
   await pass(REPEAT_ADD_MS + 10_000);
   assert.deepEqual([cloud.assignedTo, next.fault], ['next', 'refused']);
+});
+
+test('cloud address: it counts as announced only after the front ends were told to listen, and until it leaves', async () => {
+  const { told, next, pass } = twoHosts();
+  next.hold(ADDRESS);
+  await pass(1_000);
+  next.hold([]);
+  await pass(1_000);
+  assert.deepEqual([...new Set(told)], ['192.0.2.20 / ', '192.0.2.20 / 192.0.2.20', ' / ']);
 });
