@@ -50,13 +50,15 @@ export class FurtherListeners {
       if (!this.#listeners.has(place)) this.#listen(place, address, port);
   }
 
-  /** The servers that accept clients at an extra address now, by port. */
+  /** The servers that accept clients at an extra address now, by port. Empty while a port is being bound there. */
   serversAt(address: string): ReadonlyMap<number, Server> {
     const servers = new Map<number, Server>();
     for (const { port, server } of this.#ports) {
       const own = server();
-      const isListening = this.#listeners.get(`${address} ${port}`)?.listener.listening === true;
-      if (own !== undefined && (isListening || listensEverywhere(own))) servers.set(port, own);
+      if (own === undefined) continue;
+      const isListening = listensEverywhere(own) || this.#listeners.get(`${address} ${port}`)?.listener.listening;
+      if (isListening === false) return new Map();
+      if (isListening === true) servers.set(port, own);
     }
     return servers;
   }

@@ -19,7 +19,7 @@ export const resetLimits = {
    * cloud that is slow to move the address.
    */
   roundPausesMs: [0, 700, 600, 900, 6_000, 20_000],
-  listenPollMs: 50,
+  listenPollMs: 20,
   synsPerTurn: 256,
   /** The sockets that wait for a client's response, and for how long. */
   maxSockets: 1_024,

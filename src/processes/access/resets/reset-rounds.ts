@@ -49,13 +49,13 @@ export class ResetRounds {
   async #run(address: string, connections: readonly ConnectionKey[], pending: ConnectionList): Promise<void> {
     const { serversAt, clock, logger } = this.#options;
     const isPending = (key: ConnectionKey): boolean => pending.has(key);
-    // A client reconnects at once, and may wait a long time if that is refused.
-    while (connections.some(isPending) && serversAt(address).size === 0) await sleep(clock, resetLimits.listenPollMs);
     for (const pauseMs of resetLimits.roundPausesMs) {
       if (!connections.some(isPending)) return;
       await sleep(clock, pauseMs);
       const due = connections.filter(isPending);
       for (let from = 0; from < due.length; from += resetLimits.synsPerTurn) {
+        // A client reconnects at once, and may wait a long time if that is refused.
+        while (serversAt(address).size === 0 && due.some(isPending)) await sleep(clock, resetLimits.listenPollMs);
         const servers = serversAt(address);
         const turn = due.slice(from, from + resetLimits.synsPerTurn).filter(isPending);
         for (const key of turn) this.#send(key, servers, pending);
