@@ -140,6 +140,6 @@ export function handlersOf<P>(
         if (refusal !== undefined) throw refusal;
         const parts = partsFor(caller);
         return carryOut(method.request.decode(body), parts);
-      }).then(method.response.encode);
+      }).then((response) => method.response.encode(response));
   return Object.fromEntries(handlers.map((each) => [each.method.name, handlerOf(each)]));
 }

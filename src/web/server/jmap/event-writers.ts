@@ -27,7 +27,10 @@ export class EventWriters {
     this.#open.add(writer);
     this.#stopTicks ??= onEveryTick(this.#clock, { intervalMs: SECOND_MS }, () => {
       const isEnabled = this.isEnabled();
-      for (const each of this.#open) isEnabled ? each.tick() : each.end();
+      for (const each of this.#open) {
+        if (isEnabled) each.tick();
+        else each.end();
+      }
     });
   }
 
