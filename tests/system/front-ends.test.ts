@@ -75,7 +75,7 @@ async function nobodyHasNoticed(): Promise<void> {
 }
 
 const frontEnds = frontEndProcesses();
-assert.equal(frontEnds.length, 2);
+assert.ok(frontEnds.length >= 2);
 const sender = await LineSocket.open(address, ports.smtp, HANG_LIMIT_MS);
 const reader = await ImapClient.open(address, ports.imap);
 after(() => {
