@@ -24,6 +24,8 @@ export interface ClusterOptions {
    * Every node has a front end, and the server a floating address. Otherwise clients connect to the copies directly.
    */
   readonly frontEnds?: boolean;
+  /** With front ends: the server has this many addresses, spread over the nodes. */
+  readonly spreadAddresses?: number;
   /** Networks between the nodes, the preferred one first; clients and the share are on the last one. */
   readonly networks?: readonly string[];
   readonly timing?: ClusterTiming;

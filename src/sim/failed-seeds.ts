@@ -43,10 +43,14 @@ const failedWithoutMaintenance = [...failedWithoutSlowHosts, ...failedWithSlowHo
 const failedWithMaintenance: readonly number[] = [1_004_053];
 
 const failedWithoutWorldUpdates = [...failedWithoutMaintenance, ...failedWithMaintenance];
-/** Seeds whose fixed world may have an upgrade. Those above have none there, so a new seed belongs here. */
+/** Seeds whose fixed world may have an upgrade. Those above have none there. */
 const failedWithWorldUpdates: readonly number[] = [39_013_123, 39_013_278, 39_013_698, 39_013_899];
 
-export const everyFailedSeed: readonly number[] = [...failedWithoutWorldUpdates, ...failedWithWorldUpdates];
+const failedWithoutSpreading = [...failedWithoutWorldUpdates, ...failedWithWorldUpdates];
+/** Seeds that may draw a world with spread addresses. Those above never do, so a new seed belongs here. */
+const failedWithSpreading: readonly number[] = [];
+
+export const everyFailedSeed: readonly number[] = [...failedWithoutSpreading, ...failedWithSpreading];
 
 export function hasFailedWithoutKeeper(seed: number): boolean {
   return failedWithoutKeeper.includes(seed);
@@ -58,6 +62,10 @@ export function hasFailedWithoutSlowHosts(seed: number): boolean {
 
 export function hasFailedWithoutMaintenance(seed: number): boolean {
   return failedWithoutMaintenance.includes(seed);
+}
+
+export function hasFailedWithoutSpreading(seed: number): boolean {
+  return failedWithoutSpreading.includes(seed);
 }
 
 export function hasFailedWithoutWorldUpdates(seed: number): boolean {

@@ -6,11 +6,14 @@
 import { SeededRandom } from '../base/random.ts';
 import type { ReplicationMode } from '../cluster/register/register-document.ts';
 import type { ClusterOptions } from './cluster-options.ts';
-import { hasFailedWithoutKeeper, hasFailedWithoutSlowHosts } from './failed-seeds.ts';
+import { hasFailedWithoutKeeper, hasFailedWithoutSlowHosts, hasFailedWithoutSpreading } from './failed-seeds.ts';
 import type { FaultKind } from './faults/nemesis.ts';
 import type { KeptLog } from './faults/plan-truncation.ts';
 
-export type Topology = Pick<ClusterOptions, 'nodes' | 'locals' | 'traits' | 'sharedStorage' | 'frontEnds' | 'networks'>;
+export type Topology = Pick<
+  ClusterOptions,
+  'nodes' | 'locals' | 'traits' | 'sharedStorage' | 'frontEnds' | 'spreadAddresses' | 'networks'
+>;
 
 export type RegisterKind = 'votes' | 'etcd';
 
@@ -123,7 +126,23 @@ const TURNS = 16;
 const slowHosts: SeedWorld = { hasSlowHosts: true, faults: machineFaults };
 const SLOW_HOSTS = 24;
 
+export const spreadPair: Topology = { ...twoFrontEnds, spreadAddresses: 2 };
+const SPREAD = 10;
+
+/** Two or three nodes that spread two or three addresses. Only between long faults is there time for one to return. */
+function spreadWorld(random: SeededRandom): SeedWorld {
+  const nodes = NODES.slice(0, random.below(3) === 0 ? 3 : 2);
+  return {
+    topology: { ...spreadPair, nodes, spreadAddresses: random.below(3) === 0 ? 3 : 2 },
+    mode: 'sync',
+    hasLongFaults: random.below(2) === 0,
+    faults: [...machineFaults, ...frontEndFaultKinds, 'front end loses the active copy', 'front end stopped'],
+  };
+}
+
 export function drawWorld(seed: number): SeedWorld | undefined {
+  const spreading = new SeededRandom(seed ^ 0x59ead);
+  if (spreading.below(SPREAD) === 0 && !hasFailedWithoutSpreading(seed)) return spreadWorld(spreading);
   if (new SeededRandom(seed ^ 0x5104).below(SLOW_HOSTS) === 0 && !hasFailedWithoutSlowHosts(seed)) return slowHosts;
   const turning = new SeededRandom(seed ^ 0x6ee3);
   if (turning.below(TURNS) === 0 && !hasFailedWithoutKeeper(seed))

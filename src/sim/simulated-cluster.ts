@@ -13,12 +13,11 @@ import { type ClusterTiming, defaultTiming } from '../cluster/timing.ts';
 import { type ChannelPace, directoryLimits } from '../copy-api/limits.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import { Administrator } from './administrator.ts';
-import type { BugPorts } from './bug-ports.ts';
 import { type Checker, Violation } from './checkers/checker.ts';
 import { DOMAIN, SimulatedClient } from './clients/client.ts';
 import { History } from './clients/history.ts';
 import type { ClusterOptions } from './cluster-options.ts';
-import { FrontEnds } from './front-ends/front-ends.ts';
+import { FrontEnds, serverAddresses } from './front-ends/front-ends.ts';
 import { CopyHome } from './host/copy-home.ts';
 import { SimulatedHost } from './host/simulated-host.ts';
 import { SimulatedKeeper } from './keeper/simulated-keeper.ts';
@@ -126,7 +125,7 @@ export class SimulatedCluster {
       onInternalError: (error: unknown) => this.unhandled(error),
     };
     this.hub = new SimulatedHub(hub);
-    if (options.frontEnds === true) this.frontEnds = this.#makeFrontEnds(hub, nodes.length, options.ports);
+    if (options.frontEnds === true) this.frontEnds = this.#makeFrontEnds(hub, nodes.length, options);
     this.client = this.#clients(copies, pace);
     this.administrator = this.#administrator();
     this.#broken.promise.catch(() => undefined); // `run` reports it
@@ -183,7 +182,7 @@ export class SimulatedCluster {
     return new CopyHome(disk, (what) => this.break(new Violation('S24', what)));
   }
 
-  #makeFrontEnds(hub: HubOptions, count: number, ports: BugPorts = {}): FrontEnds {
+  #makeFrontEnds(hub: HubOptions, count: number, { ports = {}, spreadAddresses }: ClusterOptions): FrontEnds {
     const process = new SimulatedProcess('people');
     const people = {
       network: this.network.of(CLIENTS, process),
@@ -192,7 +191,8 @@ export class SimulatedCluster {
       trueNowMs: () => this.time.nowMs,
     };
     const machines = this.hosts.slice(0, count);
-    return new FrontEnds({ machines, hub: { ...hub, random: this.#chance() }, random: this.#chance(), ports, people });
+    const site = { machines, addresses: serverAddresses(spreadAddresses) };
+    return new FrontEnds({ ...site, hub: { ...hub, random: this.#chance() }, random: this.#chance(), ports, people });
   }
 
   #clients(nodes: readonly string[], pace: ChannelPace): SimulatedClient {
@@ -267,7 +267,7 @@ export class SimulatedCluster {
       this.sleep(limitMs).then(() => false),
     ]);
     if (!isMade) throw new Violation('L1', `a new cluster does not serve within ${limitMs} ms: ${this.health()}`);
-    this.frontEnds?.people.start();
+    for (const people of this.frontEnds?.people ?? []) people.start();
   }
 
   async #form(): Promise<void> {

@@ -21,7 +21,7 @@ import { NO_BALLOT } from '../cluster/votes/acceptor.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
 import type { Checker } from './checkers/checker.ts';
 import type { ClusterOptions } from './cluster-options.ts';
-import { SERVER_ADDRESS } from './front-ends/front-ends.ts';
+import { serverAddresses } from './front-ends/front-ends.ts';
 import type { SimulatedHost } from './host/simulated-host.ts';
 import { PortDisk } from './machine/disk-ports.ts';
 import { MachineClock } from './machine/simulated-clock.ts';
@@ -196,8 +196,8 @@ function stepsOf({ server, storageGroup, copies }: FirstRegister, options: Clust
     addServer(document, { name: server, storageGroups: [storageGroup], redundantMachines: copies }),
   );
   if (options.keeper !== undefined) steps.push((document) => setKeepsWitnessLogs(document, true));
-  if (options.frontEnds === true)
-    steps.push((document) => setAddresses(document, server, { addresses: [SERVER_ADDRESS], command: undefined }));
+  const floating = { addresses: serverAddresses(options.spreadAddresses), command: undefined, isSpread: true };
+  if (options.frontEnds === true) steps.push((document) => setAddresses(document, server, floating));
   return steps;
 }
 

@@ -60,7 +60,7 @@ const methods = {
   counts: () => ({ open: opened.size, losses }),
   /** Resolves when the server has responded on every connection. */
   async echo() {
-    for (const socket of [...opened]) await Promise.all([once(socket, 'data'), socket.write('?')]);
+    for (const socket of opened) await Promise.all([once(socket, 'data'), socket.write('?')]);
   },
 };
 

@@ -13,6 +13,7 @@ import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { stringify } from 'yaml';
+import { canSpread } from '../../src/cluster/addresses/address-shares.ts';
 import { writeTakeoverNote } from '../../src/platform/config/takeover-note.ts';
 import { signalHost } from '../../src/tools/demo/processes.ts';
 import { endDemo } from '../support/end-demo.ts';
@@ -351,7 +352,8 @@ export class Machines {
       const faults = await this.failedChecks();
       if (faults.length > 0) throw new Error(faults.map((row) => String(row['Error'])).join('; '));
       const { state, active, holder } = await this.status();
-      if (state === 'Online' && (this.#shape.moving === undefined || holder === active)) return active;
+      const followsMail = this.#shape.moving !== undefined && !canSpread(this.#shape.moving);
+      if (state === 'Online' && (!followsMail || holder === active)) return active;
       throw new Error(JSON.stringify([state, active, holder]));
     });
   }

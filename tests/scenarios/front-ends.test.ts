@@ -26,13 +26,13 @@ function frontEndOf(stage: Stage, { name }: SimulatedHost): SimulatedFrontEnd {
   return frontEnd;
 }
 
-const longestGapMs = (stage: Stage): number => frontEndsOf(stage).people.longestGapMs;
+const longestGapMs = (stage: Stage): number => Math.max(...frontEndsOf(stage).people.map((each) => each.longestGapMs));
 
 /** Somebody is served after the last thing that happened. */
 async function isServed(stage: Stage): Promise<void> {
   const { people } = frontEndsOf(stage);
   const { nowMs } = stage.cluster.time;
-  await stage.becomes('people are served', () => people.servedMs > nowMs, LIMIT_MS);
+  await stage.becomes('people are served', () => people.every(({ servedMs }) => servedMs > nowMs), LIMIT_MS);
 }
 
 test('front ends: the front end of the host that serves is closed: the address moves, and the mail stays where it is', async () => {
@@ -41,7 +41,11 @@ test('front ends: the front end of the host that serves is closed: the address m
     stage.startLoad();
     await isServed(stage);
     frontEndOf(stage, active).hub.kill('and not started again');
-    await stage.becomes('the address is elsewhere', () => frontEndsOf(stage).address.host !== active.name, LIMIT_MS);
+    await stage.becomes(
+      'the address is elsewhere',
+      () => frontEndsOf(stage).addresses[0]?.host !== active.name,
+      LIMIT_MS,
+    );
     await isServed(stage);
     assert.equal(stage.active, active);
     assert(longestGapMs(stage) < LIMIT_MS, `nobody was served for ${longestGapMs(stage)} ms`);
@@ -58,11 +62,15 @@ test("front ends: the clients' cable of the host that serves is out: the other f
       end();
       end = frontEndFaults["clients' cable out"](cluster, new SeededRandom(seed));
     }
-    await stage.becomes('the address is elsewhere', () => frontEndsOf(stage).address.host !== active.name, LIMIT_MS);
+    await stage.becomes(
+      'the address is elsewhere',
+      () => frontEndsOf(stage).addresses[0]?.host !== active.name,
+      LIMIT_MS,
+    );
     await isServed(stage);
     assert.equal(stage.active, active);
     end();
-    await stage.becomes('the address is back', () => frontEndsOf(stage).address.host === active.name, 15_000);
+    await stage.becomes('the address is back', () => frontEndsOf(stage).addresses[0]?.host === active.name, 15_000);
     assert(longestGapMs(stage) < LIMIT_MS, `nobody was served for ${longestGapMs(stage)} ms`);
   }, twoFrontEnds);
 });

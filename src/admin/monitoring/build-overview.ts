@@ -1,6 +1,8 @@
 /** Builds the cluster overview from a snapshot of facts. Pure. */
 
 import { MIB } from '../../base/units.ts';
+import { addressesHeldBy } from '../../cluster/addresses/address-owners.ts';
+import { bareAddress } from '../../cluster/addresses/floating-address.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { networkStatus } from '../../cluster/networks/network-status.ts';
 import { maintenanceOf } from '../../cluster/register/configuration/node-maintenance.ts';
@@ -171,11 +173,13 @@ function drawHost({ conditions, cluster }: OverviewFacts, report: HostReport): H
   const { host: name, roles, reachable, clockAheadMs } = report;
   const condition = conditions.find((each) => each.host === name);
   const mark = cluster && maintenanceOf(cluster.document, name);
+  const held = cluster ? addressesHeldBy(cluster.document, name).map(({ address }) => bareAddress(address)) : [];
   return {
     name,
     roles,
     isReachable: reachable,
     ...(mark && { maintenance: { sinceMs: mark.sinceMs, comment: mark.comment } }),
+    ...(held.length > 0 && { floatingAddresses: held }),
     clockAheadMs: clockAheadMs === undefined ? null : Math.round(clockAheadMs / CLOCK_STEP_MS) * CLOCK_STEP_MS,
     freeBytes: roughly(condition?.freeBytes ?? null),
     freeMemoryBytes: roughly(condition?.freeMemoryBytes ?? null, MEMORY_STEP_BYTES),

@@ -148,6 +148,11 @@ const advice: Readonly<Record<string, Advice>> = {
     'hub-dead',
     'Start that host, or read its log. Users can use another front end.',
   ),
+  FloatingAddresses: {
+    title: 'The floating addresses are not spread',
+    next: 'Repair the node that is named. Its address returns automatically.',
+    page: 'docs/guide/floating-address.md',
+  },
   LdapDirectory: {
     title: 'The LDAP directory does not answer',
     next: 'Users cached in the last hours keep working. Restore the directory, or correct its connection settings.',

@@ -115,6 +115,8 @@ export interface HostOverview {
   readonly roles: readonly string[];
   readonly isReachable: boolean;
   readonly maintenance?: { readonly sinceMs: number; readonly comment: string };
+  /** The floating addresses that it holds. Absent: none. */
+  readonly floatingAddresses?: readonly string[];
   readonly clockAheadMs: number | null;
   readonly freeBytes: number | null;
   readonly freeMemoryBytes: number | null;

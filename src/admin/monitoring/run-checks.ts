@@ -16,6 +16,7 @@ import { backupChecks } from './backup-checks.ts';
 import { credentialChecks } from './credential-checks.ts';
 import { hostChecks } from './host-checks.ts';
 import { machineChecks, quorumChecks, serverChecks } from './replication-checks.ts';
+import { spreadChecks } from './spread-check.ts';
 import { witnessLogChecks } from './witness-log-checks.ts';
 
 export interface CheckReports {
@@ -45,6 +46,7 @@ export async function runChecks(context: AdminContext, looked?: CheckReports): P
       ...machineChecks(facts),
       ...maintenanceChecks(facts.document),
       ...hostChecks(hosts, conditions, servedGroups(facts)),
+      ...spreadChecks(context.hostName, facts, conditions),
       ...credentialChecks(context.hostName, facts.document, conditions),
       ...upgradeChecks(context.hostName, facts.document, hosts),
       ...(await postmasterChecks(context, facts)),

@@ -65,11 +65,11 @@ function writeOne(this: TlsSocket, chunk: Buffer | string, encoding: BufferEncod
 function writeMany(this: TlsSocket, chunks: { chunk: Buffer | string; encoding: BufferEncoding }[], done: Done): void {
   const parts = chunks.map(({ chunk, encoding }) => (typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk));
   const pieces = piecesOf(parts);
-  const { _write: write } = Object.getPrototypeOf(this) as TlsSocket;
+  const original = Object.getPrototypeOf(this) as TlsSocket;
   const writeNext: Done = (error) => {
     const piece = error ? undefined : pieces.next().value;
     if (piece === undefined) done(error);
-    else write.call(this, piece, 'buffer' as BufferEncoding, writeNext);
+    else original._write.call(this, piece, 'buffer' as BufferEncoding, writeNext);
   };
   writeNext();
 }

@@ -6,6 +6,9 @@
  */
 
 import { abbreviatedList } from '../../base/problem.ts';
+import { addressOwners } from '../addresses/address-owners.ts';
+import { sharesOf } from '../addresses/address-shares.ts';
+import { isFrontEnd } from '../addresses/front-end-state.ts';
 import { hostOf, isOn } from '../copy-name.ts';
 import type { SummaryCopyStatus } from '../copy-status.ts';
 import type { ServedGroup } from '../placement/active-spread.ts';
@@ -14,6 +17,7 @@ import { isOnOneMachine } from '../register/failover/witness-log.ts';
 import {
   activatesItself,
   isWanted,
+  member,
   type RegisterDocument,
   type StorageGroupRecord,
   traitsOf,
@@ -79,6 +83,7 @@ export function judgeMaintenance(facts: MaintenanceFacts): MaintenanceVerdict {
       ...told('one-disk', (names, keeper) => `${newMail(names)} is on one disk only${why(keeper)}`),
       ...(exposedMessages > 0 ? [queued] : []),
       ...lastRoles(facts).map((role) => `no other host with the role ${role} is in service`),
+      ...strandedAddresses(facts).map((address) => `no other node can take over ${address}`),
     ],
     notes: [
       ...told('copies', (names) => `${newMail(names)} stays on two machines`),
@@ -141,6 +146,16 @@ function losesQuorum({ document, host, votes }: MaintenanceFacts): boolean {
   if (!working.some((vote) => vote.host === host)) return false;
   const left = working.filter((vote) => vote.host !== host && !isInMaintenance(document, vote.host ?? ''));
   return left.length <= votes.length / 2;
+}
+
+/** The node's spread addresses for which no other working front end is left. */
+function strandedAddresses({ document, host, hosts, reachable }: MaintenanceFacts): readonly string[] {
+  const others = hosts
+    .flatMap((each) => (isFrontEnd(each) && each.host !== host && reachable.has(each.host) ? each.host : []))
+    .filter((other) => !isInMaintenance(document, other) && member(document.nodes, other)?.door !== 'closed');
+  return addressOwners(document)
+    .filter(([, { shares, redundantMachines }]) => shares && !redundantMachines.some((each) => others.includes(each)))
+    .flatMap(([, owner]) => sharesOf(owner).flatMap(({ holder, addresses }) => (holder === host ? addresses : [])));
 }
 
 function lastRoles({ document, host, hosts, reachable }: MaintenanceFacts): readonly string[] {

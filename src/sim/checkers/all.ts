@@ -21,6 +21,7 @@ import { RegisterHistory } from './register-history.ts';
 import { PassiveStaysBehind } from './replay-after-commit.ts';
 import { ToldIsDurable } from './reported-durability.ts';
 import { OneActive } from './single-active-copy.ts';
+import { AddressesAreSpread } from './spread-addresses.ts';
 import { StandbyIsLate } from './standby-lag.ts';
 import { TakeoversWait } from './takeover-grace-period.ts';
 import { OnTwoMachines } from './two-machine-durability.ts';
@@ -50,6 +51,7 @@ export function allCheckers(cluster: SimulatedCluster): readonly Checker[] {
     new ReserveWaits(cluster),
     new StandbyIsLate(cluster),
     new PeopleAreServed(cluster),
+    ...(cluster.frontEnds?.isSpread === true ? [new AddressesAreSpread(cluster, cluster.frontEnds)] : []),
     // This one comes last: its final check waits for the archive, and the others need an idle cluster.
     ...(cluster.archive === undefined ? [] : [ArchiveWatch.of(cluster)]),
   ];

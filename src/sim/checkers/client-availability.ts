@@ -1,6 +1,7 @@
 /**
  * L7: if clients can reach a front end, that front end can reach a copy that may serve, and this has been so for the
- * grace period, then clients are served at the server's address. The cluster may choose any such front end and copy.
+ * grace period, then clients are served at each of the server's addresses. The cluster may choose any such front end
+ * and copy.
  */
 import { DIAL_LOG_FILES } from '../../cluster/decisions/estimate-loss.ts';
 import { isWanted, serverOf } from '../../cluster/register/register-document.ts';
@@ -42,8 +43,9 @@ export class PeopleAreServed implements Checker {
       }
     }
     this.#noteHangs();
+    const servedMs = Math.min(...frontEnds.people.map((atAddress) => atAddress.servedMs));
     for (const [way, sinceMs] of this.#sinceMs) {
-      const waitedMs = time.nowMs - Math.max(sinceMs + PROOF_MS, frontEnds.people.servedMs);
+      const waitedMs = time.nowMs - Math.max(sinceMs + PROOF_MS, servedMs);
       if (waitedMs <= LIMIT_MS || time.nowMs - this.#lastHangMs <= HANG_LIMIT_MS) continue;
       throw new Violation(
         'L7',
@@ -65,10 +67,17 @@ export class PeopleAreServed implements Checker {
     const machine = this.#cluster.host(frontEnd.host);
     const isEntered = frontEnd.hub.isOpen && !frontEnd.isCableOut && network.reaches(CLIENTS, frontEnd.host);
     const isLed = !frontEnd.filter.isBlocked(name) && network.reaches(frontEnd.host, name);
-    if (!isEntered || !isLed || !this.#mayLead(host) || !this.#decides(machine) || !this.#decides(host)) return false;
+    if (
+      !isEntered ||
+      !isLed ||
+      !this.#mayLead(host) ||
+      !isDeciding(this.#cluster, machine) ||
+      !isDeciding(this.#cluster, host)
+    )
+      return false;
     // A living owner must be able to hand over.
     const owner = this.#cluster.hosts.find((each) => each.name === group?.active);
-    return owner === undefined || !this.#decides(owner) || network.reaches(owner.name, name);
+    return owner === undefined || !isDeciding(this.#cluster, owner) || network.reaches(owner.name, name);
   }
 
   #mayLead(host: SimulatedHost): boolean {
@@ -81,21 +90,21 @@ export class PeopleAreServed implements Checker {
     const isWithinDial = group.mode === 'async' && group.hint.generation - liveView.generation <= DIAL_LOG_FILES[dial];
     return isWanted(document, STORAGE_GROUP) && (group.inSync.includes(host.name) || isWithinDial);
   }
+}
 
-  /** Whether the host runs and reaches a majority of the votes. */
-  #decides({ name, isUp, isPaused }: SimulatedHost): boolean {
-    const { votes, hosts, network, etcd, timing } = this.#cluster;
-    if (etcd?.isWellFor(name) === false) return false;
-    const responds = (vote: string): boolean => {
-      const host = hosts.find((each) => each.name === vote);
-      if (network.slownessMs(name, vote) * DELAYS_PER_GRACE > timing.graceMs) return false;
-      return (host === undefined || (host.isUp && !host.isPaused && !host.disk.isHung)) && network.reaches(name, vote);
-    };
-    return isUp && !isPaused && votes.filter(responds).length * 2 > votes.length;
-  }
+/** Whether the host runs and reaches a majority of the votes. */
+export function isDeciding(cluster: SimulatedCluster, { name, isUp, isPaused }: SimulatedHost): boolean {
+  const { votes, hosts, network, etcd, timing } = cluster;
+  if (etcd?.isWellFor(name) === false) return false;
+  const responds = (vote: string): boolean => {
+    const host = hosts.find((each) => each.name === vote);
+    if (network.slownessMs(name, vote) * DELAYS_PER_GRACE > timing.graceMs) return false;
+    return (host === undefined || (host.isUp && !host.isPaused && !host.disk.isHung)) && network.reaches(name, vote);
+  };
+  return isUp && !isPaused && votes.filter(responds).length * 2 > votes.length;
 }
 
 /** Whether the host's copy process or its disk hangs. */
-function hangs({ processes: { copy }, disk }: SimulatedHost): boolean {
+export function hangs({ processes: { copy }, disk }: SimulatedHost): boolean {
   return disk.isHung || (copy?.isAlive === true && !copy.isRunning);
 }

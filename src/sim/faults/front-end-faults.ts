@@ -7,9 +7,10 @@ import type { SimulatedFrontEnd } from '../front-ends/simulated-front-end.ts';
 import { CLIENTS } from '../simulated-cluster.ts';
 import { bothWays, cut, type Fault, nothing, oneOf } from './fault.ts';
 
-function anyFrontEnd({ all, address }: FrontEnds, random: Random): SimulatedFrontEnd {
+function anyFrontEnd({ all, addresses, isSpread }: FrontEnds, random: Random): SimulatedFrontEnd {
+  if (isSpread) return oneOf(random, all);
   // Mostly choose the front end that has the address.
-  const used = random.below(4) > 0 ? all.find(({ host }) => host === address.host) : undefined;
+  const used = random.below(4) > 0 ? all.find(({ host }) => host === addresses[0]?.host) : undefined;
   return used ?? oneOf(random, all);
 }
 
@@ -71,6 +72,15 @@ export const frontEndFaults = {
       for (const other of others) network.healNetwork(card, frontEnd.host, other);
       heal();
     };
+  },
+  /** A filter blocks one front end from the active copy on another node. */
+  'front end loses the active copy': ({ frontEnds, group, story }, random) => {
+    const others = frontEnds?.all.filter(({ host }) => host !== group?.active) ?? [];
+    if (!group?.active || others.length === 0) return nothing;
+    const { host, filter } = oneOf(random, others);
+    filter.block(group.active);
+    story.tell(host, `its front end does not reach the copy on ${group.active}`);
+    return () => filter.clear();
   },
   /** One front end is closed, and a filter blocks the other one from the active copy. */
   'front ends lose the active copy': ({ frontEnds, group, story }) => {

@@ -1,4 +1,4 @@
-/** All front ends of a simulated cluster, their floating address, and the users who connect to it. */
+/** All front ends of a simulated cluster, their floating addresses, and the users who connect to them. */
 import type { Random } from '../../base/random.ts';
 import type { BugPorts } from '../bug-ports.ts';
 import { type HubOptions, receptionEndpoint } from '../simulated-hub.ts';
@@ -7,12 +7,15 @@ import { type FrontEndHost, SimulatedFrontEnd } from './simulated-front-end.ts';
 import { People, type PeopleOptions } from './users.ts';
 
 /** In the form in which administrators configure it. */
-export const SERVER_ADDRESS = '192.0.2.20/24';
+export function serverAddresses(count = 1): readonly string[] {
+  return Array.from({ length: count }, (_, index) => `192.0.2.${20 + index}/24`);
+}
 
 export interface FrontEndsOptions {
   readonly machines: readonly FrontEndHost[];
   /** The options for the processes of each front end. */
   readonly hub: HubOptions;
+  readonly addresses: readonly string[];
   readonly random: Random;
   readonly ports: BugPorts;
   readonly people: Omit<PeopleOptions, 'address'>;
@@ -20,20 +23,26 @@ export interface FrontEndsOptions {
 
 export class FrontEnds {
   readonly all: readonly SimulatedFrontEnd[];
-  readonly address = new MovingAddress();
-  readonly people: People;
+  readonly addresses: readonly MovingAddress[];
+  /** The users of each address. */
+  readonly people: readonly People[];
   readonly #random: Random;
 
-  constructor({ machines, hub, random, ports, people }: FrontEndsOptions) {
-    const { address } = this;
+  constructor({ machines, hub, addresses: written, random, ports, people }: FrontEndsOptions) {
+    const addresses = written.map((each) => new MovingAddress(each));
+    this.addresses = addresses;
     this.#random = random;
     this.all = machines.map((machine) => {
       const known = machines.filter((other) => other !== machine).map(({ name }) => name);
       const others = ports.wrapOtherHubs?.(known) ?? known;
-      return new SimulatedFrontEnd({ ...hub, machine, others, nodes: () => machines, address, ports });
+      return new SimulatedFrontEnd({ ...hub, machine, others, nodes: () => machines, addresses, ports });
     });
     for (const [index, machine] of machines.entries()) machine.frontEnd = this.all[index];
-    this.people = new People({ ...people, address });
+    this.people = addresses.map((address) => new People({ ...people, address }));
+  }
+
+  get isSpread(): boolean {
+    return this.addresses.length > 1;
   }
 
   /** A random front end for incoming mail, since the DNS names all of them. */
@@ -41,8 +50,8 @@ export class FrontEnds {
     return receptionEndpoint(this.all[this.#random.below(this.all.length)]?.host ?? '');
   }
 
-  /** The host that takes new sessions: the one that has the address, or had it last. */
+  /** The host that takes new sessions: the one that has the first address, or had it last. */
   get access(): string {
-    return this.address.host ?? this.all[0]?.host ?? '';
+    return this.addresses[0]?.host ?? this.all[0]?.host ?? '';
   }
 }

@@ -37,7 +37,7 @@ export interface FrontEndOptions extends HubOptions {
   readonly machine: FrontEndHost;
   /** Every node; each has a front end. */
   readonly nodes: () => readonly FrontEndHost[];
-  readonly address: MovingAddress;
+  readonly addresses: readonly MovingAddress[];
   readonly ports: BugPorts;
 }
 
@@ -75,7 +75,7 @@ export class SimulatedFrontEnd {
    * Ties the front end to the service, which starts it, kills it when it ends, and reports its health to other hosts.
    */
   keep(keeper: FrontEndKeeper): AddressPort {
-    const { address, ports, story } = this.#options;
+    const { addresses, ports, story } = this.#options;
     const { service, clock } = keeper;
     this.hub.start();
     service.onDeath(() => this.hub.kill('with its service'));
@@ -89,7 +89,10 @@ export class SimulatedFrontEnd {
       frontEnd: () => steady.state,
       reaches: () => this.hub.activeEpoch !== undefined,
       frontEndsAt: () => this.#viewOf(this.#options.machine)?.doors ?? [],
-      hold: (addresses) => address.hold(this.host, addresses.length > 0),
+      hold: (held) => {
+        const written = held.map(({ address }) => address);
+        for (const address of addresses) address.hold(this.host, written.includes(address.written));
+      },
     };
     return ports.wrapAddresses?.(port) ?? port;
   }

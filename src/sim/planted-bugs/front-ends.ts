@@ -1,8 +1,9 @@
 /** Planted bugs between users, front ends and copies: every process runs, but no user is served. */
 import type { Channel, Network } from '../../base/wire/network.ts';
+import type { AddressPort } from '../../cluster/addresses/address-manager.ts';
 import { copyNotices } from '../../copy-api/copy-protocol.ts';
 import { altered } from '../bug-ports.ts';
-import { twoFrontEnds } from '../seed-profile.ts';
+import { spreadPair, twoFrontEnds } from '../seed-profile.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
 /** The front end heeds only the first state that a copy reports after connecting. */
@@ -25,7 +26,30 @@ function asksOnce(network: Network): Network {
   });
 }
 
+function releasesAllFirst(port: AddressPort): AddressPort {
+  let count = 0;
+  return altered(port, {
+    hold: (addresses) => {
+      if (addresses.length !== count) port.hold([]);
+      count = addresses.length;
+      port.hold(addresses);
+    },
+  });
+}
+
+function remembersLoss(port: AddressPort): AddressPort {
+  let state: 'starting' | 'reached' | 'lost' = 'starting';
+  return altered(port, {
+    reaches: (storageGroup) => {
+      if (port.reaches(storageGroup)) state = state === 'lost' ? state : 'reached';
+      else if (state === 'reached') state = 'lost';
+      return state === 'reached';
+    },
+  });
+}
+
 const common = { breaks: 'L7', topology: twoFrontEnds, mode: 'sync', budgetSeeds: 40 } as const;
+const spread = { ...common, topology: spreadPair, hasLongFaults: true };
 
 export const frontEndBugs: readonly PlantedBug[] = [
   {
@@ -48,5 +72,28 @@ export const frontEndBugs: readonly PlantedBug[] = [
     what: 'a front end checks whether a copy is active only when it connects',
     faults: ['move', 'copy killed'],
     ports: { wrapFrontEndNetwork: asksOnce },
+  },
+  {
+    ...spread,
+    name: 'addresses added afresh',
+    what: 'a host releases all its addresses whenever it gains or loses one',
+    breaks: 'S28',
+    faults: ['front end closed'],
+    ports: { wrapAddresses: releasesAllFirst },
+  },
+  {
+    ...spread,
+    name: 'address never returns',
+    what: 'a host whose front end has once lost the active copy believes that for ever',
+    breaks: 'L9',
+    faults: ['front end loses the active copy'],
+    ports: { wrapAddresses: remembersLoss },
+  },
+  {
+    ...spread,
+    name: 'cut-off front end keeps its address',
+    what: 'the host that serves does not look at which front ends are connected',
+    faults: ['front end loses the active copy'],
+    ports: { wrapAddresses: (port) => altered(port, { frontEndsAt: () => [] }) },
   },
 ];

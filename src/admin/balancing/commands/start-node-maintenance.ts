@@ -62,8 +62,10 @@ export const startNodeMaintenance = declareCommand({
     );
     if (!facts.reachable.has(host)) await untilFailedOver(context);
     mustBeEmpty(await gatherFacts(context), host, failure);
-    await untilFrontEndsIdle(context, host);
-    context.reportProgress(`${host} is in maintenance, and may be switched off`);
+    const held = await untilAddressesLeft(context, host);
+    await warnOfQueuedMail(context, host);
+    const verdict = held.length === 0 ? 'and may be switched off' : `but clients still use it at ${held.join(', ')}`;
+    context.reportProgress(`${host} is in maintenance, ${verdict}`);
     return rows;
   },
 });
@@ -143,13 +145,14 @@ function mustBeEmpty(facts: ClusterFacts, host: string, failure: Problem | undef
   );
 }
 
-/**
- * Other nodes take over the addresses automatically, and the hub delivers its queue. Anything that remains causes a
- * warning.
- */
-async function untilFrontEndsIdle(context: AdminContext, host: string): Promise<void> {
-  if (!(await context.untilFacts(({ document }) => addressesHeldBy(document, host).length === 0)))
-    context.reportProgress(`Warning: ${host} still has a floating address, because clients can reach no other node`);
+/** Other nodes take over the floating addresses automatically. Returns those that remain. */
+async function untilAddressesLeft(context: AdminContext, host: string): Promise<readonly string[]> {
+  if (await context.untilFacts(({ document }) => addressesHeldBy(document, host).length === 0)) return [];
+  context.reportProgress(`Warning: ${host} still has a floating address, because clients can reach no other node`);
+  return addressesHeldBy(await context.register(), host).map(({ address }) => address);
+}
+
+async function warnOfQueuedMail(context: AdminContext, host: string): Promise<void> {
   const waiting = queuesOf(await context.hostConditions([host]), host).reduce((sum, { messages }) => sum + messages, 0);
   if (waiting === 0) return;
   context.reportProgress(

@@ -5,14 +5,18 @@
  */
 import { z } from 'zod';
 import { temporaryProblem } from '../../../base/problem.ts';
+import { addressOwners } from '../../../cluster/addresses/address-owners.ts';
+import { sharesOf } from '../../../cluster/addresses/address-shares.ts';
+import { returnDelayMs } from '../../../cluster/addresses/spread-holder.ts';
 import { isOn } from '../../../cluster/copy-name.ts';
 import type { ActiveMove } from '../../../cluster/placement/active-spread.ts';
 import { endMaintenance, maintenanceOf } from '../../../cluster/register/configuration/node-maintenance.ts';
-import { isWanted, member } from '../../../cluster/register/register-document.ts';
+import { isWanted, member, type RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { type ClusterFacts, copyStatusAt, gatherFacts } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { shownNameOf, storageGroupsOf } from '../../objects.ts';
+import { printSeconds } from '../../parameters/quantities.ts';
 import { name } from '../../parameters/schemas.ts';
 import { movableGroups, moveActiveCopies, moveColumns } from '../active-moves.ts';
 import { nodeCalled } from '../nodes-in-maintenance.ts';
@@ -24,7 +28,7 @@ export const stopNodeMaintenance = declareCommand({
   name: 'Stop-NodeMaintenance',
   synopsis: 'Returns a node to service after maintenance.',
   description:
-    'Waits up to 30 seconds for the node to respond, and as long again for its copies to catch up. Then the storage groups that were active on it before Start-NodeMaintenance move back. One whose copy is not Healthy by then stays where it is, with a warning. A node that will not return is evicted with Remove-ClusterNode instead.',
+    'Waits up to 30 seconds for the node to respond, and as long again for its copies to catch up. Then the storage groups that were active on it before Start-NodeMaintenance move back, and its spread floating addresses return. A storage group whose copy is not Healthy by then stays where it is, with a warning. A node that will not return is evicted with Remove-ClusterNode instead.',
   parameters: () => z.strictObject({ Identity: name('The node.') }),
   permission: 'Server Administrator',
   change: {
@@ -45,6 +49,7 @@ export const stopNodeMaintenance = declareCommand({
     const { rows, failure } = await moveActiveCopies(context, (facts) => planReturn(facts, host, mark.served));
     if (failure !== undefined) context.reportProgress(`Warning: ${failure.message}`);
     warnOfThoseAway(context, await gatherFacts(context), host, mark.served);
+    await untilAddressesReturn(context, host);
     context.reportProgress(`${host} is in service`);
     return rows;
   },
@@ -64,6 +69,20 @@ async function untilCaughtUp(context: AdminContext, host: string): Promise<void>
     context.reportProgress(
       `Warning: ${host} is still catching up with ${behind.join(', ')}. See Get-StorageGroupCopyStatus`,
     );
+}
+
+/** The node takes its spread addresses back by itself. One that a fault has moved takes too long to wait for. */
+async function untilAddressesReturn(context: AdminContext, host: string): Promise<void> {
+  const away = (document: RegisterDocument) =>
+    addressOwners(document).flatMap(([, owner]) =>
+      sharesOf(owner).filter(({ home, holder }) => home === host && holder !== host),
+    );
+  if (away(await context.register()).length === 0) return;
+  await context.untilFacts(({ document }) => away(document).every(({ faults }) => faults !== undefined));
+  for (const share of away(await context.register())) {
+    const when = `when ${host} has been healthy for ${printSeconds(returnDelayMs(share))}`;
+    context.reportProgress(`Warning: not back yet: ${share.addresses.join(', ')}. That happens ${when}`);
+  }
 }
 
 function catchingUp(facts: ClusterFacts, host: string): readonly string[] {

@@ -104,6 +104,7 @@ function Machine({ host, picture, isBrief }: { host: HostOverview; picture: Clus
       {host.doors.map((report) => (
         <FrontEnd key={report.role} report={report} />
       ))}
+      {host.floatingAddresses && <p class="quiet">Holds {host.floatingAddresses.join(', ')}</p>}
       {vote !== undefined && <Vote failure={vote.failure} />}
       {host.keeper !== undefined && <Keeper keeper={host.keeper} />}
       {host.freeBytes !== null && <p class="quiet">{size(host.freeBytes)} free</p>}

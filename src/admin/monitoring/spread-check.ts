@@ -1,0 +1,65 @@
+/**
+ * The health check FloatingAddresses, for addresses that are spread over the nodes: each has a holder that clients
+ * reach, and no node lacks its part for longer than the return of an address takes.
+ */
+import { SECOND_MS } from '../../base/units.ts';
+import { type AddressOwner, addressOwners } from '../../cluster/addresses/address-owners.ts';
+import { countHeld, sharesOf } from '../../cluster/addresses/address-shares.ts';
+import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import { isInMaintenance } from '../../cluster/register/configuration/node-maintenance.ts';
+import { member } from '../../cluster/register/register-document.ts';
+import type { CheckResult } from '../check-result.ts';
+import { type ClusterFacts, reachableHosts } from '../cluster-facts.ts';
+import type { HostCondition } from '../context.ts';
+import { joined } from './replication-checks.ts';
+
+/** A move that is due takes one change of the register. */
+const OVERDUE_MS = 10 * SECOND_MS;
+
+export function spreadChecks(
+  server: string,
+  facts: ClusterFacts,
+  conditions: readonly HostCondition[],
+): readonly CheckResult[] {
+  const spread = addressOwners(facts.document).filter(([, { shares }]) => shares !== undefined);
+  const faults = spread.flatMap(([name, owner]) => [
+    ...holderFaults(facts, owner),
+    ...balanceFaults(facts, conditions, name, owner),
+  ]);
+  return spread.length === 0 ? [] : [{ server, check: 'FloatingAddresses', error: joined(faults) }];
+}
+
+function holderFaults(facts: ClusterFacts, owner: AddressOwner): readonly string[] {
+  return sharesOf(owner).flatMap(({ addresses, holder }) => {
+    if (holder === undefined) return `no node holds ${addresses.join(', ')}`;
+    const outage = outageOf(facts, holder);
+    return outage === undefined ? [] : `clients cannot reach ${addresses.join(', ')} on ${holder}: ${outage}`;
+  });
+}
+
+function balanceFaults(
+  facts: ClusterFacts,
+  conditions: readonly HostCondition[],
+  name: string,
+  owner: AddressOwner,
+): readonly string[] {
+  const shares = sharesOf(owner);
+  const nodes = facts.hosts
+    .filter((report) => isFrontEnd(report) && owner.redundantMachines.includes(report.host))
+    .map(({ host }) => host);
+  return nodes.flatMap((node) => {
+    const crowded = nodes.find((other) => countHeld(shares, other) - countHeld(shares, node) > 1);
+    const { awaitedShares = [], addressFault } = conditions.find(({ host }) => host === node) ?? {};
+    const isOnItsWay = awaitedShares.some((each) => each.owner === name && each.dueInMs > -OVERDUE_MS);
+    if (crowded === undefined || isOnItsWay || isInMaintenance(facts.document, node)) return [];
+    const together = shares.flatMap(({ holder, addresses }) => (holder === crowded ? addresses : []));
+    const why = outageOf(facts, node) ?? addressFault ?? 'check its link to the clients and to the other nodes';
+    return `${together.join(', ')} stay together on ${crowded} because ${node} does not take its part: ${why}`;
+  });
+}
+
+function outageOf(facts: ClusterFacts, host: string): string | undefined {
+  if (!reachableHosts(facts).has(host)) return 'it does not answer';
+  const isClosed = member(facts.document.nodes, host)?.door === 'closed';
+  return isClosed ? 'its front ends do not respond, or its link to the clients is down' : undefined;
+}
