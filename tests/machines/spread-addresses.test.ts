@@ -87,7 +87,6 @@ test('machines: spread addresses: a node loses power, returns and is serviced: t
   const sessions = await untilServedAt(kept);
   const assertUndisturbed = () => Promise.all(sessions.map((send) => send('STATUS INBOX (MESSAGES)')));
 
-  for (const card of ['eth0', 'eth1']) machines.lab.pull(failing, card);
   await machines.cutPower(failing);
   await untilHolds(machines, survivor, ALL);
   await untilServedAt(moved);
@@ -95,10 +94,8 @@ test('machines: spread addresses: a node loses power, returns and is serviced: t
   const check = (await machines.failedChecks()).find((row) => row['Check'] === 'FloatingAddresses');
   assert.match(String(check?.['Error']), new RegExp(`stay together on ${survivor} because ${failing} `));
 
-  for (const card of ['eth0', 'eth1']) machines.lab.plug(failing, card);
-  machines.lab.giveAddress(failing, 'eth0', `2001:db8::${failing.endsWith('1') ? 11 : 12}/64`);
   const startedMs = performance.now();
-  machines.start(failing);
+  machines.restorePower(failing);
   await untilSpread();
   assert(performance.now() - startedMs >= RETURN_MS);
   assert.equal(await machines.untilHealthy(), survivor);
