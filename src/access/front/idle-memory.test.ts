@@ -4,14 +4,10 @@ import { connect, type Socket } from 'node:net';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import tls from 'node:tls';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { collectGarbage } from '../../base/testing/collect-garbage.ts';
 import { startFrontWorld } from '../imap/testing/front-world.ts';
 
 const SESSIONS = 24;
-
-setFlagsFromString('--expose-gc');
-const collectGarbage: () => void = runInNewContext('gc');
 
 /** Uses up the current slab of Node's shared buffer pool, and returns the next. */
 function nextSlab(): WeakRef<ArrayBufferLike> {

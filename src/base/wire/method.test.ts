@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import * as v from 'valibot';
 import { HIGHEST_LEVEL } from '../format-levels.ts';
 import { Problem } from '../problem.ts';
+import { collectGarbage } from '../testing/collect-garbage.ts';
 import { gateOf } from './callers.ts';
 import { BYTES, call, defineMethod, handler, handlersOf, type Peer } from './method.ts';
 import { count } from './schemas.ts';
@@ -59,4 +61,29 @@ test('method: a host of another version: the problem says so, and what to do', a
   await assert.rejects(call(odd, double, { count: 1 }), { code: 'AnswerInvalid', message: /different versions/ });
   const earlier = { ask: () => Promise.reject(new Problem('UnknownMethod', 'Cannot answer')) };
   await assert.rejects(call(earlier, double, { count: 1 }), { code: 'UnknownMethod', message: /level \d+. Update it/ });
+});
+
+test('method: a request that waits: neither end keeps its encoded bytes', async () => {
+  const response = Promise.withResolvers<number>();
+  const handlers = handlersOf(
+    [handler(double, () => response.promise)],
+    () => undefined,
+    () => undefined,
+  );
+  const bodies: WeakRef<Uint8Array>[] = [];
+  const peer: Peer = {
+    ask(name, body) {
+      bodies.push(new WeakRef(body));
+      return handlers[name]?.(body as Buffer, 'hub1') as Promise<Buffer>;
+    },
+  };
+  const waiting = call(peer, double, { count: 2 });
+  await nextTurn();
+  collectGarbage();
+  assert.deepEqual(
+    bodies.map((body) => body.deref()),
+    [undefined],
+  );
+  response.resolve(4);
+  assert.equal(await waiting, 4);
 });

@@ -131,15 +131,16 @@ export function handlersOf<P>(
   gate: Gate,
   partsFor: (caller: string) => P,
 ): Record<string, RpcHandler> {
-  const handlerOf =
-    ({ method, carryOut }: MethodHandler<P>): RpcHandler =>
-    (body, caller) =>
-      // An async function would keep the body until the response.
-      Promise.try(() => {
-        const refusal = gate({ caller, service: method.name, roles: method.callers });
-        if (refusal !== undefined) throw refusal;
-        const parts = partsFor(caller);
-        return carryOut(method.request.decode(body), parts);
-      }).then((response) => method.response.encode(response));
+  const handlerOf = ({ method, carryOut }: MethodHandler<P>): RpcHandler => {
+    const begin = (body: Buffer, caller: string): unknown => {
+      const refusal = gate({ caller, service: method.name, roles: method.callers });
+      if (refusal !== undefined) throw refusal;
+      const parts = partsFor(caller);
+      return carryOut(method.request.decode(body), parts);
+    };
+    const encode = (response: unknown): Uint8Array => method.response.encode(response);
+    // An async function, or a closure that is made here, would keep the body and its large buffer until the response.
+    return (body, caller) => Promise.try(begin, body, caller).then(encode);
+  };
   return Object.fromEntries(handlers.map((each) => [each.method.name, handlerOf(each)]));
 }
