@@ -1,8 +1,9 @@
 /** Reads from /proc which processes belong to a host, their memory, and the CPU time of their threads. */
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync, statSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { KIB } from '../src/base/units.ts';
+import { MEMORY_FOLDER } from '../src/platform/shared/shared-folder.ts';
 
 export interface ProcessFacts {
   readonly host: string;
@@ -49,6 +50,19 @@ export function residentBytes(pid: number): number {
 export function proportionalBytes(pid: number): number {
   const line = /^Pss:\s+(\d+) kB/m.exec(read(`/proc/${pid}/smaps_rollup`));
   return Number(line?.[1] ?? 0) * KIB;
+}
+
+/** The size of the open files of shared state (platform/shared/), which PSS omits. It adds them to `counted`. */
+export function sharedStateBytes(pid: number, counted: Set<string>): number {
+  let bytes = 0;
+  for (const descriptor of readFolder(`/proc/${pid}/fd`)) {
+    const link = `/proc/${pid}/fd/${descriptor}`;
+    const path = readLink(link);
+    if (!path.startsWith(`${MEMORY_FOLDER}/`) || counted.has(path)) continue;
+    counted.add(path);
+    bytes += (statSync(link, { throwIfNoEntry: false })?.blocks ?? 0) * 512;
+  }
+  return bytes;
 }
 
 /** The CPU time of the current threads, to the nanosecond: ticks are too coarse for an idle process. */
@@ -157,5 +171,13 @@ function readFolder(path: string): string[] {
     return readdirSync(path);
   } catch {
     return [];
+  }
+}
+
+function readLink(path: string): string {
+  try {
+    return readlinkSync(path);
+  } catch {
+    return '';
   }
 }

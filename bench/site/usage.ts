@@ -1,5 +1,11 @@
 /** CPU time and memory of a set of processes, by role. `all` is the server's sum, without the generator. */
-import { endedChildrenSeconds, type ProcessFacts, processorSeconds, proportionalBytes } from '../processes.ts';
+import {
+  endedChildrenSeconds,
+  type ProcessFacts,
+  processorSeconds,
+  proportionalBytes,
+  sharedStateBytes,
+} from '../processes.ts';
 
 export type ByRole = (role: string) => number;
 
@@ -14,9 +20,10 @@ function byRole(processes: readonly ProcessFacts[], read: (pid: number) => numbe
   return (role) => sums.get(role) ?? 0;
 }
 
-/** PSS in bytes. */
+/** PSS in bytes, and the files in memory through which access processes share their state. */
 export function memoryOf(processes: Processes): ByRole {
-  return byRole(processes(), proportionalBytes);
+  const counted = new Set<string>();
+  return byRole(processes(), (pid) => proportionalBytes(pid) + sharedStateBytes(pid, counted));
 }
 
 /** Returns a function that gives the CPU seconds since this call. A process that ends counts for its parent's role. */
