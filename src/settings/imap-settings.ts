@@ -3,8 +3,8 @@ import { connectionSettings } from './connection-settings.ts';
 import { defaultsOf, type Settings } from './setting.ts';
 
 export const imapSettings = {
-  // After a failover, all users may connect to one host.
-  ...connectionSettings(50_000, 200),
+  // After a failover, all users may connect to one host. An office behind NAT has one address.
+  ...connectionSettings(50_000, 5_000),
   offersScram: {
     name: 'ScramLogin',
     kind: 'truth',

@@ -60,3 +60,7 @@ test('site limits: 10,000 users on one node: each limit has room for them', () =
 test('site limits: IMAP, POP3, ManageSieve and HTTP with the most connections: the unit allows as many files', () => {
   assert.ok(openFiles > 4 * MAX_CONNECTIONS);
 });
+
+test('site limits: an office of 1,500 behind one address: it needs no exemption for IMAP', () => {
+  assert.ok(defaultImapSettings.maxConnectionsPerAddress >= 1_500 * OF_A_USER.imapConnections);
+});
