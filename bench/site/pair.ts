@@ -94,6 +94,11 @@ export class Pair {
     return this.processes().filter(({ role }) => role !== 'keeper');
   }
 
+  async untilKeeperHasEnded(): Promise<void> {
+    const hasEnded = async () => this.processes().every(({ role }) => role !== 'keeper') || undefined;
+    await this.machines.waitFor('the keeper has ended', hasEnded);
+  }
+
   async groups(): Promise<Group[]> {
     return (await this.machines.cmdlet('Get-StorageGroup')).map((row) => ({
       activeHost: String(row['ActiveCopy'] ?? ''),

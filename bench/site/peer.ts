@@ -1,5 +1,6 @@
 /** The same IMAP users, with their incoming mail by LMTP, on our pair and then on Dovecot, which has one copy. */
 import { join } from 'node:path';
+import { messageOf } from '../../src/base/problem.ts';
 import { KIB, MIB } from '../../src/base/units.ts';
 import { identityFolders, readIdentity } from '../../src/platform/certificates/identity.ts';
 import { NODES } from '../../tests/machines/machines.ts';
@@ -15,22 +16,23 @@ import { memoryOf } from './usage.ts';
 export async function besideDovecot(options: PartOptions, size: number): Promise<Figures> {
   const measure = async (subject: Omit<Subject, 'connectionsPerUser'>): Promise<Step> => {
     const idle = memoryOf(subject.processes);
-    const step = await measureStep({ ...subject, connectionsPerUser: 2 }, size, idle, options.isQuick);
-    await audit(subject.users);
-    return step;
+    return await measureStep({ ...subject, connectionsPerUser: 2 }, size, idle, options.isQuick);
   };
   const { ours, identity } = await withCleanUp(async (owner) => {
     const pair = await Pair.start(owner, options, size);
     const identity = readIdentity(join(pair.machines.folder(NODES[0]), identityFolders.clients));
-    return {
-      identity,
-      ours: await measure({ name: 'IMAP', users: pair.users, processes: () => pair.lastingProcesses() }),
-    };
+    // These users arrive within seconds. A keeper that ends during the measurement would add all of its CPU time.
+    await pair.untilKeeperHasEnded();
+    const ours = await measure({ name: 'IMAP', users: pair.users, processes: () => pair.lastingProcesses() });
+    await audit(pair.users);
+    return { identity, ours };
   });
   const theirs = await withCleanUp(async (owner) => {
     const { checkHibernation, stop, ...subject } = await startDovecotSite(owner, options.folder, size, identity);
     const step = await measure({ name: 'Dovecot', ...subject });
     checkHibernation();
+    // A session that hibernates may hear of a message only with its next command, which must not end the comparison.
+    await audit(subject.users).catch((error: unknown) => process.stdout.write(`Dovecot: ${messageOf(error)}\n`));
     await stop();
     return step;
   });
