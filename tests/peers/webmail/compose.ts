@@ -11,6 +11,7 @@ import {
   FILE,
   paste,
   press,
+  pressBelowConversation,
   sendAndLoseResponse,
   startMessage,
   submissionCount,
@@ -84,7 +85,7 @@ async function sendAndUndo(page: Page): Promise<void> {
 }
 
 async function forwardAndUndo(page: Page, demo: Demo): Promise<void> {
-  await press(page, 'Forward');
+  await pressBelowConversation(page, 'Forward');
   await sees(page, 'Harbour Street 1');
   await composerOf(page).getByLabel('From').selectOption(USER);
   await bodyOf(page).getByText('Harbour Street 1').waitFor({ state: 'detached' });

@@ -8,7 +8,7 @@ import { type Device, onBothDevices } from '../../support/webmail/devices.ts';
 import { fillMailbox, PICTURE, type SampleMail } from '../../support/webmail/sample-mail.ts';
 import { unusualForms } from '../../support/webmail/unusual-mail.ts';
 import { logIn, type Walk } from '../../support/webmail/walk.ts';
-import { composerOf, press, untilStored } from '../../support/webmail/writing.ts';
+import { composerOf, press, pressBelowConversation, untilStored } from '../../support/webmail/writing.ts';
 
 const SHOP = { from: 'news@shop.test', html: '<p>New this week</p><img src="https://shop.test/a.png" width="300">' };
 
@@ -114,7 +114,7 @@ async function hiddenTexts({ page, open, check }: Device): Promise<void> {
   await page.getByRole('button', { name: /^terms\.txt/ }).click();
   await page.getByRole('dialog').getByText('The signed terms').waitFor();
   await page.keyboard.press('Escape');
-  await press(page.locator('.letters-foot'), 'Forward');
+  await pressBelowConversation(page, 'Forward');
   for (const text of ['We accept your offer.', 'terms.txt']) await composerOf(page).getByText(text).waitFor();
   await press(composerOf(page), 'Discard');
 }

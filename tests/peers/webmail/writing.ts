@@ -7,7 +7,14 @@ import { post } from '../../support/webmail/collections.ts';
 import { type Device, onBothDevices } from '../../support/webmail/devices.ts';
 import { fillMailbox, PICTURE } from '../../support/webmail/sample-mail.ts';
 import { logIn, openFolder, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
-import { composerOf, paste, press, startMessage, untilStored } from '../../support/webmail/writing.ts';
+import {
+  composerOf,
+  paste,
+  press,
+  pressBelowConversation,
+  startMessage,
+  untilStored,
+} from '../../support/webmail/writing.ts';
 
 const QUESTIONS = `<style><!-- p.MsoNormal {margin:0cm; font-family:"Calibri",sans-serif} .warn {color:#c00000}
   p {color:navy; position:relative} --></style><div class=WordSection1>
@@ -54,7 +61,7 @@ export const walk: Walk = (blank, demo) =>
 async function answerBetweenTheLines(device: Device, demo: Demo): Promise<void> {
   const { page, other, isPhone, open, check } = device;
   await open('Questions');
-  await press(page.locator('.letters-foot'), 'Reply all');
+  await pressBelowConversation(page, 'Reply all');
   for (const [question, answer] of [
     ['Can you sign by Friday?', 'Not before March.'],
     ['Desks', 'Twelve.'],
@@ -100,7 +107,7 @@ async function forwardAsAttachment(device: Device, demo: Demo): Promise<void> {
   // The draft must still know its options and its original when it is opened again.
   await press(composerOf(page), 'Save and close');
   await untilClosed(page);
-  await page.locator('.letters-foot').getByRole('button', { name: 'Edit draft' }).click();
+  await pressBelowConversation(page, 'Edit draft');
   const { attachments, headers } = await sendAndReceive(device, demo, 'Fwd: The number');
   assert.partialDeepStrictEqual(attachments, [{ filename: 'The number.eml', mimeType: 'message/rfc822' }]);
   assert.match(Buffer.from(attachments[0]!.content as ArrayBuffer).toString(), /Subject: The number.*4711/s);

@@ -20,6 +20,10 @@ export const composerOf = (page: Page) => page.locator('.composer:not([data-size
 export const press = (place: Page | Locator, name: string) =>
   place.getByRole('button', { name, exact: true }).first().click();
 
+/** The buttons below a conversation move while its messages load, so a click could miss them. */
+export const pressBelowConversation = (page: Page, name: string) =>
+  page.locator('.letters-foot').getByRole('button', { name, exact: true }).press('Enter');
+
 export async function startMessage(page: Page, to: string, subject: string): Promise<void> {
   await press(page, 'New message');
   const composer = page.getByRole('dialog', { name: 'New message' });
