@@ -56,7 +56,7 @@ export async function startDovecotSite(owner: Owner, parent: string, size: numbe
     process.stdout.write(`${whole(connections)} sessions have ${whole(awake)} imap processes; the rest hibernate\n`);
     if (awake > connections * (1 - MIN_HIBERNATING_SHARE)) throw new Error("Dovecot's sessions do not hibernate");
   };
-  return { users, processes, checkHibernation, stop: dovecot.stop };
+  return { users, processes, checkHibernation, stop: () => dovecot.stop() };
 }
 
 /** Messages are hard links, as after a delivery to several recipients. */

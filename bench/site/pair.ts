@@ -101,7 +101,7 @@ export class Pair {
 
   async groups(): Promise<Group[]> {
     return (await this.machines.cmdlet('Get-StorageGroup')).map((row) => ({
-      activeHost: String(row['ActiveCopy'] ?? ''),
+      activeHost: (row['ActiveCopy'] as string | null) ?? '',
       epoch: Number(row['Epoch']),
       isInSync: (row['InSyncCopies'] as readonly string[]).length === NODES.length,
     }));

@@ -60,14 +60,17 @@ const methods = {
   counts: () => ({ open: opened.size, losses }),
   /** Resolves when the server has responded on every connection. */
   async echo() {
-    for (const socket of opened) await Promise.all([once(socket, 'data'), socket.write('?')]);
+    for (const socket of opened) {
+      socket.write('?');
+      await once(socket, 'data');
+    }
   },
 };
 
 export type Methods = typeof methods;
 
 process.setuid?.(NOBODY);
-process.on('message', async ([name, argument]: [keyof Methods, never]) => {
-  process.send?.([await methods[name](argument)]);
+process.on('message', ([name, argument]: [keyof Methods, never]) => {
+  void Promise.resolve(methods[name](argument)).then((result) => process.send?.([result]));
 });
 process.once('disconnect', () => process.exit());

@@ -83,7 +83,7 @@ export const walk: Walk = async (blank, demo, t) => {
     page.on('request', (request) => request.url() === webmailUrl(demo, 'jmap/api') && bodies.add(request.postData()));
     await deliver(page, demo, 'Second');
     assert.equal(bodies.size, 1, [...bodies].join('\n'));
-    await survive(page, demo, proxy.silence);
+    await survive(page, demo, () => proxy.silence());
     await showSettings(page, demo);
   };
   await withWebmail(blank.context().browser() ?? assert.fail(), steps, { proxy: proxy.options });

@@ -122,7 +122,10 @@ test('resets: several processes, and a receiver that starts late or restarts: ea
   for (const each of [a, sibling]) each.die();
   for (const each of successors) {
     await each.hold(X);
-    assert.deepEqual(each.reset().toSorted(), [1, 2, 3]);
+    assert.deepEqual(
+      each.reset().toSorted((x, y) => x - y),
+      [1, 2, 3],
+    );
   }
 });
 
@@ -142,7 +145,10 @@ test('resets: reports are lost for a while: the list is replaced, and the live c
   await settle();
   assert.deepEqual([...a.reset(), ...sibling.reset()], []);
   await b.hold(X);
-  assert.deepEqual(b.reset().toSorted(), [2, 3]);
+  assert.deepEqual(
+    b.reset().toSorted((x, y) => x - y),
+    [2, 3],
+  );
 });
 
 test('resets: one of two addresses moves: the old holder closes its connections, and the other address is untouched', async () => {

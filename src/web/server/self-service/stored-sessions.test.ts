@@ -112,7 +112,7 @@ test('web sessions: JMAP requests: carry their check, unless the account has cha
   pageSettings.isJmapEnabled = true;
   const session = await enter(ANNA);
   await jmap(session);
-  const { ask } = Rpc.prototype;
+  const ask = Reflect.get(Rpc.prototype, 'ask');
   const [asked, unknown] = [[] as string[], new Set<string>()];
   t.mock.method(Rpc.prototype, 'ask', function (this: Rpc, ...[method, ...rest]: Parameters<Rpc['ask']>) {
     if (/^(jmap-run|sign-in)/.test(method)) asked.push(method);
