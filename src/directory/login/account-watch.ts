@@ -1,7 +1,7 @@
 /**
- * Ends sessions whose account has changed. The front end polls each storage group every second for any change, then asks
- * which accounts have changed, and checks their sessions. If the copy cannot tell, as after a failover, it checks all,
- * in batches. So polling misses nothing. Without a response, sessions continue.
+ * Ends sessions whose account has changed. The front end polls each storage group every second for any change, then
+ * asks which accounts have changed, and checks their sessions. If the copy cannot tell, as after a failover, it checks
+ * all, in batches. So polling misses nothing. Without a response, sessions continue.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';

@@ -12,7 +12,7 @@ import type { SimulatedFrontEnd } from '../front-ends/simulated-front-end.ts';
 import { type Checker, CLIENTS, type SimulatedCluster, STORAGE_GROUP, Violation } from '../simulated-cluster.ts';
 import { hangs, isDeciding } from './client-availability.ts';
 
-/** After this time no earlier fault of a node explains a move: its probation is over, and the others have heard of it. */
+/** After this time no earlier fault of a node explains a move: its probation is over, and the others know that. */
 const RECOVERED_MS = 10_000;
 
 export class AddressesAreSpread implements Checker {
