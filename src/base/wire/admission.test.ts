@@ -34,11 +34,12 @@ test('admission: a crowd of sessions: each response of the copy lets in the next
   }
 });
 
-test('admission: one user opens many slow sessions: they take one place, and no connection waits', async () => {
+test('admission: one user opens many slow sessions: they open side by side, but leave places, and no connection waits', async () => {
   const { opened, begun, open, connect } = start();
   await open('mbx01', [...numbers(100).map(() => 1), 2]);
   connect(1);
-  assert.deepEqual([[...opened.keys()], begun], [['mbx01 0', 'mbx01 100'], [0]]);
+  const expected = [...numbers(sessionsAtOnce / 2), 100].map((number) => `mbx01 ${number}`);
+  assert.deepEqual([[...opened.keys()], begun], [expected, [0]]);
 });
 
 test('admission: sessions wait: connections begin after them, in order, a few in each turn', async () => {

@@ -14,6 +14,8 @@ import { type Clock, sleep } from '../clock.ts';
 export const admissionLimits = {
   /** The sessions that one front end opens at a time at one copy: about 30 ms of the copy's work. */
   sessionsAtOnce: 32,
+  /** The places that one mailbox may take. A team that shares an account opens many sessions at once. */
+  sessionsAMailbox: 16,
   /** A session that takes longer to open gives up its place. */
   openingMs: 1_000,
   /** The waiting connections that begin in one event-loop turn. */
@@ -27,10 +29,11 @@ export const admissionLimits = {
 /** One for each process. */
 export class Admission {
   readonly #clock: Clock;
-  /** By storage group. The key is the mailbox, so that one user's sessions take one place. */
-  readonly #copies = new Map<string, KeyedSemaphore<unknown>>();
+  /** By storage group. Each mailbox has `sessionsAMailbox` keys, and each key takes at most one place. */
+  readonly #copies = new Map<string, KeyedSemaphore<string>>();
   readonly #connections: (() => void)[] = [];
   readonly #placeFreed = new Signal();
+  #sessions = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -40,9 +43,10 @@ export class Admission {
   session(storageGroup: string, mailbox: number | string): Promise<() => void> {
     const places = this.#copies.get(storageGroup) ?? new KeyedSemaphore(admissionLimits.sessionsAtOnce);
     this.#copies.set(storageGroup, places);
+    const key = `${mailbox} ${this.#sessions++ % admissionLimits.sessionsAMailbox}`;
     return new Promise((admit) => {
       const hold = () => withTimeout(this.#clock, admissionLimits.openingMs, new Promise<void>((free) => admit(free)));
-      void places.run(mailbox, hold).then(() => this.#isCrowded() || this.#placeFreed.raise());
+      void places.run(key, hold).then(() => this.#isCrowded() || this.#placeFreed.raise());
     });
   }
 
