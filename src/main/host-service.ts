@@ -34,6 +34,7 @@ import type { TlsIdentity } from '../platform/network/channels/tls-network.ts';
 import { endProcess } from '../platform/process/end-process.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import { pinoLogger } from '../platform/process/pino-logger.ts';
+import { raiseOwnPriority } from '../platform/process/priority.ts';
 import { runShellCommand } from '../platform/process/shell-command.ts';
 import { SystemdWatchdog } from '../platform/process/systemd-watchdog.ts';
 import { scaledTimeout, setTimeoutScale } from '../platform/process/timeout-scale.ts';
@@ -88,6 +89,7 @@ export async function runHost(dataFolder: string): Promise<void> {
   refuseEvicted(dataFolder, name);
   const identity = readHostIdentity(dataFolder, name, machineClock.wallMs());
   const lock = lockFolder(dataFolder);
+  raiseOwnPriority();
   const logger = pinoLogger({ host: name, role: 'service' });
   endOnInternalError(logger, (error) => {
     if (isProblem(error)) process.stderr.write(`${messageOf(error)}\n`);

@@ -1,7 +1,7 @@
 /** A busy machine is not a dead one. HOLDFAST_BUSY_MINUTES says how long the load lasts. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { availableParallelism } from 'node:os';
+import { availableParallelism, getPriority } from 'node:os';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { skipWithoutLab } from '../support/network-lab.ts';
@@ -25,6 +25,8 @@ test('machines: under load every core is four times overbooked: nothing is taken
     ),
   });
   const before = await standing();
+  const serviceNice = getPriority(machines.processGroup(serving));
+  for (const pid of before.processes) assert.ok(getPriority(pid) > serviceNice, 'the service comes first');
   // Each in a session of its own, as each host is: Linux may share the processors out by sessions.
   const loops = Array.from({ length: LOOPS_A_CORE * availableParallelism() }, () =>
     spawn('timeout', [`${MINUTES}m`, 'sh', '-c', 'while :; do :; done'], { detached: true, stdio: 'ignore' }),

@@ -73,6 +73,7 @@ class ShareProcess {
     this.#process = new RoleProcess({
       name: 'votes on shares',
       args: () => ['share'],
+      keepsPriority: true,
       memory: roleMemory.service,
       clock,
       logger,

@@ -15,6 +15,7 @@ import { RestartPause } from '../../cluster/decisions/restart-pause.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
 import { type Arrival, SocketSender } from '../../platform/network/channels/socket-pipe.ts';
 import { neverWaitForReader } from '../../platform/process/pino-logger.ts';
+import { lowerPriorityOf } from '../../platform/process/priority.ts';
 import { exitReasonIn } from '../../platform/process/pulse.ts';
 import {
   mallocEnvironmentFor,
@@ -42,6 +43,8 @@ export interface RoleProcessOptions {
   readonly environment?: (() => Record<string, string>) | undefined;
   /** Defaults to `roleMemory.usual`. */
   readonly memory?: RoleMemory;
+  /** For a process that lease renewals wait for. The others run at a lower CPU priority than the service. */
+  readonly keepsPriority?: boolean;
   readonly clock: Clock;
   readonly logger: Logger;
   /** A process that is silent for this long hangs. Defaults to the limit that the clock's scale gives. */
@@ -83,6 +86,7 @@ export class RoleProcess {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     this.#child = child;
+    if (child.pid !== undefined && this.#options.keepsPriority !== true) lowerPriorityOf(child.pid);
     this.#sockets = new SocketSender(child);
     this.exitReason = undefined;
     neverWaitForReader();
