@@ -10,6 +10,7 @@
  * that depends on one mailbox, and does not wait for mail to others.
  */
 
+import type { BackgroundRunner } from '../base/async/background-runner.ts';
 import type { CollectionName } from '../mail/collection-names.ts';
 import type { MessageStructure } from '../mail/message/mime.ts';
 import type { Delivery, DeliveryResult } from '../mail/transit/delivery.ts';
@@ -66,6 +67,8 @@ export interface MailStore {
   readonly commandsRecordedAt: number;
   /** The recorded response, if the command has already been executed. Problem('CommandForgotten') */
   responseTo(once: IdempotencyKey): CommandResponse | undefined;
+  /** Jobs that are added here end with this activation. */
+  readonly background: Pick<BackgroundRunner, 'add' | 'wake'>;
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
   readonly recipients: Recipients;

@@ -5,6 +5,7 @@
  */
 
 import { present as mustBe } from '../base/assert.ts';
+import { BackgroundRunner } from '../base/async/background-runner.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
@@ -102,6 +103,8 @@ export interface StorageGroupOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger?: Logger;
+  /** The copy's runner. A store without a copy has its own. */
+  readonly background?: BackgroundRunner;
   readonly contentIndex?: Pick<ContentIndex, 'search'> | undefined;
   /** Overrides limits.ts, so that tests can record short messages in pieces. */
   readonly pieceSizes?: PieceSizes | undefined;
@@ -110,6 +113,7 @@ export interface StorageGroupOptions {
 }
 
 export class StorageGroup implements MailStore {
+  readonly background: BackgroundRunner;
   readonly stored: StoredMessages;
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
@@ -153,6 +157,8 @@ export class StorageGroup implements MailStore {
     this.#clock = clock;
     this.#random = random;
     this.#queries = new Queries(database);
+    const progress = { appliedLsn: () => database.appliedLsn, settled: () => this.settled() };
+    this.background = options.background ?? new BackgroundRunner({ clock, logger, ...progress });
     this.#recorder = new ChangeRecorder({
       ...options,
       queries: this.#queries,
@@ -223,6 +229,7 @@ export class StorageGroup implements MailStore {
   /** Ends service: all changes, including those that wait, fail with Problem('NotActive'). */
   stop(reason: string): void {
     this.#recorder.stop(reason);
+    this.background.stopJobs();
   }
 
   /**

@@ -7,6 +7,12 @@ export const BYTES_PER_TURN = MIB;
 /** Yields to the event loop. */
 export type YieldTurn = () => Promise<void>;
 
+/** The caller's time slice on the event loop. `step` yields to other work when the slice is over. */
+export interface Pacer {
+  isOver(): boolean;
+  readonly step: YieldTurn;
+}
+
 /** Work that yields wherever it may be paused, and returns its result. */
 export type Steps<T> = Generator<undefined, T>;
 

@@ -3,9 +3,9 @@
  * gaps. One mailbox is built at a time, in short turns. The queue is in memory, but a queued mailbox has a folder row
  * without a MODSEQ, by which the next active copy finds it.
  */
+import type { Pacer } from '../../base/async/turns.ts';
 import { sleep } from '../../base/clock.ts';
 import { isMailFolder } from '../../mail/collection-names.ts';
-import type { Pacer } from './emails.ts';
 import { type IndexParts, IndexPass } from './index-pass.ts';
 import { buildLimits } from './limits.ts';
 import { RecentPass } from './recent-pass.ts';

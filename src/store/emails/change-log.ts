@@ -3,9 +3,10 @@
  * tag for the last possible loss and the set of readable folders. It is valid only while the log has an entry with that
  * position's random nonce, which rules out states from a lost tail, a fork or another storage group.
  */
+import type { Pacer } from '../../base/async/turns.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { ALL_FOLDERS, type EmailRows, IMPACT, type LoggedChange, sequenceOf, type Transition } from './email-rows.ts';
-import type { Changes, Pacer } from './emails.ts';
+import type { Changes } from './emails.ts';
 
 export const IMPACT_OF = {
   Email: IMPACT.keywords,

@@ -4,6 +4,7 @@
  * The reasons are in docs/internals/design/jmap.md.
  */
 
+import type { Pacer } from '../../base/async/turns.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { addListener } from '../../base/listener-sets.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -13,7 +14,7 @@ import type { FolderEvent } from '../mail-types.ts';
 import type { Queries } from '../queries.ts';
 import { BackgroundBuilds } from './background-builds.ts';
 import { Backlog } from './backlog.ts';
-import type { Coverage, Extent, Pacer } from './emails.ts';
+import type { Coverage, Extent } from './emails.ts';
 import { type IndexParts, IndexPass } from './index-pass.ts';
 import { emailLimits } from './limits.ts';
 import { RecentPass, type Wanted } from './recent-pass.ts';

@@ -95,9 +95,3 @@ export interface Emails {
     maxChanges: number,
   ): Promise<MailboxChanges | undefined>;
 }
-
-/** The caller's time slice on the event loop. `step` yields to other work when the slice is over. */
-export interface Pacer {
-  isOver(): boolean;
-  readonly step: () => Promise<void>;
-}

@@ -1,4 +1,5 @@
 /** One caller's work on a mailbox's backlog: it compares ranges with the index, and records the differences. */
+import type { Pacer } from '../../base/async/turns.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
@@ -6,7 +7,6 @@ import type { MessageIdentity } from '../../mail/message/identity.ts';
 import type { ChangePort } from '../change-port.ts';
 import type { Queries } from '../queries.ts';
 import type { Backlog, PendingRange } from './backlog.ts';
-import type { Pacer } from './emails.ts';
 import { emailLimits } from './limits.ts';
 import { planDifferences } from './plan-emails.ts';
 import type { ThreadSource, Threads } from './threads.ts';

@@ -5,6 +5,7 @@
  * Readers do this work before they show a thread id, as for the email index. They first learn the ids of all new
  * messages, because a parent may be in a later folder, and then decide. See docs/internals/design/log-and-database.md.
  */
+import type { Pacer } from '../../base/async/turns.ts';
 import { isProblem } from '../../base/problem.ts';
 import { isMailFolder } from '../../mail/collection-names.ts';
 import { conversationKeys } from '../../mail/message/identity.ts';
@@ -12,7 +13,6 @@ import type { ChangePort } from '../change-port.ts';
 import type { Folder } from '../mail-types.ts';
 import type { MessageIdentities } from '../messages/message-identities.ts';
 import type { StoredMessages } from '../messages/stored-messages.ts';
-import type { Pacer } from './emails.ts';
 import { threadLimits } from './limits.ts';
 import { ThreadPlan } from './thread-plan.ts';
 import { firstState, LINK, progressKey, type ThreadRows } from './thread-rows.ts';
