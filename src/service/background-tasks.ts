@@ -15,10 +15,10 @@ import { learnHosts } from './host-config/host-list-watch.ts';
 import { InternetTasks } from './internet/internet-tasks.ts';
 import type { MailboxMoves } from './jobs/mailbox-moves.ts';
 import { OrganisationSync } from './organisation/organisation-sync.ts';
-import { ReferenceMigrator } from './organisation/reference-migrator.ts';
+import { referenceMigrator } from './organisation/reference-migrator.ts';
 import { CopyMaker } from './placement/copy-maker.ts';
 import { otherCommandHosts } from './security/host-callers.ts';
-import { UpgradeFinisher } from './upgrade/upgrade-finisher.ts';
+import { upgradeFinisher } from './upgrade/upgrade-finisher.ts';
 
 type Options = Pick<
   CommandContextOptions,
@@ -38,8 +38,8 @@ export function openBackgroundTasks(options: Options) {
   const common = { ...options, host: config.host, ask: contexts.askInBackground, context: contexts.forBackground };
   const organisation = new OrganisationSync({ ...common, changeRegister: contexts.changeRegister });
   const arrivals = new MoveFinisher(common);
-  const references = new ReferenceMigrator(common);
-  const upgrade = new UpgradeFinisher(common);
+  const references = referenceMigrator(common);
+  const upgrade = upgradeFinisher(common);
   const internet = new InternetTasks(common);
   const description = new DescriptionArchiver({
     ...options,

@@ -7,23 +7,23 @@
  * A move is finished only if both sides agree: the target expects the mailbox from the source, and the source has
  * released it to the target. A mailbox that had not left yet stays where it was.
  */
+import { Reconciler } from '../base/async/reconciler.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { isProblem, messageOf } from '../base/problem.ts';
+import { isProblem } from '../base/problem.ts';
 import type { Method, ResponseOf } from '../base/wire/method.ts';
-import { isOn } from '../cluster/copy-name.ts';
-import { isWanted, member, type RegisterDocument } from '../cluster/register/register-document.ts';
+import { epochsOf, member, type RegisterDocument, servedBy } from '../cluster/register/register-document.ts';
 import { moveMethods } from '../copy-api/mailboxes/move-methods.ts';
 import type { MoveJob, MoveResult } from './mailbox-moves.ts';
 
-const FIRST_RETRY_MS = 500;
-/** The longest pause between checks while a mailbox is being moved. An abandoned move looks like that for weeks. */
-const LONGEST_RETRY_MS = 30_000;
-/**
- * The interval between checks while no mailbox is being moved. A host that began a move just before this one took over
- * may have died since.
- */
-const LOOK_MS = 120_000;
+const pauses = {
+  afterChangeMs: 0,
+  firstRetryMs: 500,
+  /** An abandoned move looks like one in progress for weeks. */
+  longestRetryMs: 30_000,
+  /** A host that began a move just before this one took over may have died since. */
+  recheckMs: 120_000,
+};
 
 export interface MoveFinisherOptions {
   readonly host: string;
@@ -40,14 +40,19 @@ export class MoveFinisher {
   readonly #options: MoveFinisherOptions;
   /** By GUID: why a mailbox that its source has released is not yet active in the target. */
   readonly #stuck = new Map<string, string>();
-  /** The epochs at the start of the last check. Undefined if the next one is due at once. */
-  #lookedAt: string | undefined;
-  #dueMs = 0;
-  #retryMs = FIRST_RETRY_MS;
-  #isLooking = false;
+  readonly #reconciler: Reconciler<RegisterDocument>;
 
   constructor(options: MoveFinisherOptions) {
     this.#options = options;
+    this.#reconciler = new Reconciler(options, {
+      name: 'moves of mailboxes',
+      pauses,
+      stateOf: (document) =>
+        Object.keys(document.storageGroups).length < 2
+          ? undefined
+          : epochsOf(document, servedBy(document, options.host)),
+      run: (document) => this.#look(document, servedBy(document, options.host)),
+    });
   }
 
   /** Descriptions of the stuck moves, for the health check. */
@@ -57,30 +62,12 @@ export class MoveFinisher {
 
   /** A move on this host has been interrupted without a new epoch, so the next `seen` checks at once. */
   onInterrupted(): void {
-    this.#lookedAt = undefined;
+    this.#reconciler.invalidate();
   }
 
   /** Called each time the register is read. Never rejects. */
-  async seen(document: RegisterDocument): Promise<void> {
-    const { host, clock, logger } = this.#options;
-    const groups = Object.entries(document.storageGroups);
-    if (this.#isLooking || groups.length < 2) return;
-    const own = groups.filter(([name, { active }]) => isOn(active, host) && isWanted(document, name));
-    const epochs = own.map(([name, { epoch }]) => `${epoch} ${name}`).join('\n');
-    if (epochs === this.#lookedAt && clock.monotonicMs() < this.#dueMs) return;
-    if (epochs !== this.#lookedAt) this.#retryMs = FIRST_RETRY_MS;
-    this.#lookedAt = epochs;
-    this.#isLooking = true;
-    const isQuiet = await this.#look(
-      document,
-      own.map(([name]) => name),
-    ).catch((error: unknown) => {
-      logger.error({ error: messageOf(error) }, 'moves of mailboxes: internal error');
-      return false;
-    });
-    this.#isLooking = false;
-    this.#dueMs = clock.monotonicMs() + (isQuiet ? LOOK_MS : this.#retryMs);
-    this.#retryMs = isQuiet ? FIRST_RETRY_MS : Math.min(2 * this.#retryMs, LONGEST_RETRY_MS);
+  seen(document: RegisterDocument): Promise<void> {
+    return this.#reconciler.seen(document);
   }
 
   /** True if all of the storage groups have responded, and no move to them is unfinished. */

@@ -8,7 +8,7 @@ import { sleep } from '../../src/base/clock.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
 import { addressIn } from '../../src/mail/transit/recipient-reference.ts';
-import { ReferenceMigrator } from '../../src/service/organisation/reference-migrator.ts';
+import { referenceMigrator } from '../../src/service/organisation/reference-migrator.ts';
 import { recipientsSet } from '../../src/store/recipients/plan-recipients.ts';
 import { redeliveryLimits } from '../../src/transport/limits.ts';
 import { subjectOf } from '../life-cycle/checks.ts';
@@ -260,7 +260,7 @@ test('references: a storage group was not migrated by the command: mail goes by 
   const { world, run, create, send, inbox } = await upgraded(t);
   await send(TEAM, 'mail-1');
   const { cluster, clock } = world;
-  const keeper = new ReferenceMigrator({
+  const keeper = referenceMigrator({
     host: cluster.group.active ?? '',
     context: () => cluster,
     clock,

@@ -454,6 +454,17 @@ export function isWanted(document: RegisterDocument, storageGroup: string): bool
   return isMounted && serverOf(document, storageGroup)?.record.stopped === undefined;
 }
 
+/** The wanted storage groups whose active copy is on the host. */
+export function servedBy(document: RegisterDocument, host: string): readonly string[] {
+  const names = Object.keys(document.storageGroups);
+  return names.filter((name) => isOn(document.storageGroups[name]?.active, host) && isWanted(document, name));
+}
+
+/** A text that changes whenever one of these storage groups is activated. */
+export function epochsOf({ storageGroups }: RegisterDocument, names: readonly string[]): string {
+  return names.map((name) => `${storageGroups[name]?.epoch} ${name}`).join('\n');
+}
+
 export function serverOf(
   document: RegisterDocument,
   storageGroup: string,

@@ -7,6 +7,7 @@ import { rm } from 'node:fs/promises';
 import { credentialMethods } from '../../admin/security/credential-methods.ts';
 import { introduceSecretsKeyMethod } from '../../admin/upgrade/secrets-key-method.ts';
 import { BoundedMutex } from '../../base/async/mutex.ts';
+import { Reconciler } from '../../base/async/reconciler.ts';
 import type { Logger } from '../../base/logger.ts';
 import { ignoreProblem, isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { handler, type Method, type ResponseOf } from '../../base/wire/method.ts';
@@ -48,11 +49,18 @@ export class HostCredentials {
   readonly #options: HostCredentialsOptions;
   readonly #files = new BoundedMutex("this host's keys", credentialLimits.waitingRequests);
   readonly #replacements = new BoundedMutex("this host's keys", credentialLimits.waitingRequests);
-  #isCatchingUp = false;
+  readonly #reconciler: Reconciler<RegisterDocument>;
   #fault: string | undefined;
 
   constructor(options: HostCredentialsOptions) {
     this.#options = options;
+    this.#reconciler = new Reconciler(options, {
+      name: "this host's keys",
+      // The files can change without the register, so every poll checks them.
+      pauses: { afterChangeMs: 0, firstRetryMs: 0, longestRetryMs: 0, recheckMs: 0 },
+      stateOf: () => '',
+      run: (document) => this.#tryToCatchUp(document),
+    });
     this.handlers = [...this.#hostHandlers(), ...this.#commandHandlers()];
   }
 
@@ -62,9 +70,11 @@ export class HostCredentials {
   }
 
   /** Called for each poll of the register. It never rejects: the next poll tries again. */
-  async seen(document: RegisterDocument): Promise<void> {
-    if (this.#isCatchingUp) return;
-    this.#isCatchingUp = true;
+  seen(document: RegisterDocument): Promise<void> {
+    return this.#reconciler.seen(document);
+  }
+
+  async #tryToCatchUp(document: RegisterDocument): Promise<boolean> {
     try {
       await this.#catchUp(document);
       this.#fault = undefined;
@@ -73,9 +83,8 @@ export class HostCredentials {
       if (reason !== this.#fault) this.#options.logger.warn({ reason }, "this host's keys are not up to date");
       // A lost quorum is reported by other checks.
       if (!isProblem(error, 'NoQuorum')) this.#fault = reason;
-    } finally {
-      this.#isCatchingUp = false;
     }
+    return this.#fault === undefined;
   }
 
   async #catchUp(document: RegisterDocument): Promise<void> {

@@ -7,9 +7,10 @@
  * A storage group that is behind, even the home after a loss or a restore, gets the current version from any that has
  * it. Each node does this for its active storage groups, and a command does it for all.
  */
+import { Reconciler } from '../../base/async/reconciler.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { isProblem, messageOf } from '../../base/problem.ts';
+import { isProblem } from '../../base/problem.ts';
 import type { Method, ResponseOf } from '../../base/wire/method.ts';
 import { isOn } from '../../cluster/copy-name.ts';
 import {
@@ -18,19 +19,14 @@ import {
   type SettingsVersion,
   servedFromHome,
 } from '../../cluster/register/configuration/organisation.ts';
-import { isWanted, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { epochsOf, isWanted, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { pendingConversions } from '../../cluster/register/upgrade.ts';
 import { settingsMethods } from '../../copy-api/mailflow/settings-methods.ts';
 import { policyDigest } from '../../mail/policy/policy-part.ts';
 import { mergeSettings } from './merge-settings.ts';
 
-const RETRY_MS = 500;
-/** The longest pause between retries while the current version is unreachable. */
-const MAX_RETRY_MS = 8_000;
-/**
- * A periodic check is needed because a command may have died after changing the settings, before updating the register.
- */
-const CHECK_INTERVAL_MS = 60_000;
+/** The recheck is needed because a command may have died after changing the settings, before updating the register. */
+const pauses = { afterChangeMs: 0, firstRetryMs: 500, longestRetryMs: 8_000, recheckMs: 60_000 };
 
 export interface OrganisationSyncOptions {
   readonly host: string;
@@ -54,36 +50,23 @@ type Versions = ReadonlyMap<string, SettingsVersion>;
 
 export class OrganisationSync {
   readonly #options: OrganisationSyncOptions;
-  /** The state of the register when the last check began. */
-  #checkedState = '';
-  #dueMs = 0;
-  #retryMs = RETRY_MS;
-  #isChecking = false;
+  readonly #reconciler: Reconciler<RegisterDocument>;
 
   constructor(options: OrganisationSyncOptions) {
     this.#options = options;
+    const ownIn = (document: RegisterDocument): readonly string[] =>
+      servedFromHome(document).filter((name) => isOn(document.storageGroups[name]?.active, options.host));
+    this.#reconciler = new Reconciler(options, {
+      name: 'organisation',
+      pauses,
+      stateOf: (document) => `${document.organisation?.stamp}\n${epochsOf(document, ownIn(document))}`,
+      run: (document) => this.#check(document, ownIn(document)),
+    });
   }
 
   /** Called for each read of the register. Never rejects. */
-  async seen(document: RegisterDocument): Promise<void> {
-    const { host, clock, logger } = this.#options;
-    if (this.#isChecking) return;
-    const own = servedFromHome(document).filter((name) => isOn(document.storageGroups[name]?.active, host));
-    const state = JSON.stringify([
-      document.organisation?.stamp,
-      own.map((name) => [name, document.storageGroups[name]?.epoch]),
-    ]);
-    if (state === this.#checkedState && clock.monotonicMs() < this.#dueMs) return;
-    if (state !== this.#checkedState) this.#retryMs = RETRY_MS;
-    this.#checkedState = state;
-    this.#isChecking = true;
-    const isDone = await this.#check(document, own).catch((error: unknown) => {
-      if (!isProblem(error)) logger.error({ error: messageOf(error) }, 'organisation: internal error');
-      return false;
-    });
-    this.#isChecking = false;
-    this.#dueMs = clock.monotonicMs() + (isDone ? CHECK_INTERVAL_MS : this.#retryMs);
-    this.#retryMs = isDone ? RETRY_MS : Math.min(2 * this.#retryMs, MAX_RETRY_MS);
+  seen(document: RegisterDocument): Promise<void> {
+    return this.#reconciler.seen(document);
   }
 
   /** Returns true if all storage groups in `own` have the current version. */

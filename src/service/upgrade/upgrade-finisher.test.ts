@@ -6,7 +6,7 @@ import { HIGHEST_LEVEL, PREVIOUS_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { DAY_MS, HOUR_MS } from '../../base/units.ts';
-import { UpgradeFinisher } from './upgrade-finisher.ts';
+import { upgradeFinisher } from './upgrade-finisher.ts';
 
 const NODE = 'mbx01-node2';
 
@@ -17,7 +17,7 @@ function upgrading(host = 'hub1') {
   const after = async (hours: number) => {
     for (let hour = 0; hour < hours; hour++) {
       clock.skip(HOUR_MS);
-      await new UpgradeFinisher({ host, context: () => cluster, clock, logger: silentLogger }).seen(cluster.document());
+      await upgradeFinisher({ host, context: () => cluster, clock, logger: silentLogger }).seen(cluster.document());
     }
     return cluster.formatLevel;
   };
@@ -58,7 +58,7 @@ test('upgrade finisher: the upgrade is held, also at the last moment: the level 
   const before = cluster.document();
   await run('Set-ClusterVersion', { Hold: true });
   clock.skip(HOUR_MS);
-  await new UpgradeFinisher({ host: 'hub1', context: () => cluster, clock, logger: silentLogger }).seen(before);
+  await upgradeFinisher({ host: 'hub1', context: () => cluster, clock, logger: silentLogger }).seen(before);
   assert.equal(await after(100), PREVIOUS_LEVEL);
   await run('Set-ClusterVersion');
   assert.equal(await after(1), HIGHEST_LEVEL);
