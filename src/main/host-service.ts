@@ -435,6 +435,7 @@ function openClusterService(
     addresses: {
       frontEnd: () => addresses().frontEnd(),
       reaches: (storageGroup) => addresses().reaches(storageGroup),
+      canHold: (owned) => addresses().canHold(owned),
       frontEndsAt: (storageGroup, copy) => addresses().frontEndsAt(storageGroup, copy),
       hold: (held) => addresses().hold(held),
     },

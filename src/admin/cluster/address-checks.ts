@@ -1,10 +1,12 @@
-/** Checks on each machine of a server that it can hold the floating addresses, before anything is changed. */
-import { isProblem, Problem } from '../../base/problem.ts';
+/** Checks on each machine of a server that it can hold the floating addresses: new ones, and those that it has. */
+import { ignoreProblem, isProblem, Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
-import type { AddressOwner } from '../../cluster/addresses/address-owners.ts';
+import { type AddressOwner, addressOwners } from '../../cluster/addresses/address-owners.ts';
 import { bareAddress, findRepeated, parseFloatingAddress } from '../../cluster/addresses/floating-address.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
-import type { AdminContext } from '../context.ts';
+import type { AddressObstacles } from '../../cluster/addresses/stranded-addresses.ts';
+import type { ClusterFacts } from '../cluster-facts.ts';
+import type { AdminContext, HostReport } from '../context.ts';
 import { hostMethods } from '../host-methods.ts';
 
 export interface AddressPlan {
@@ -72,4 +74,34 @@ async function mustFit(context: AdminContext, host: string, request: AddressRequ
     if (!isProblem(error) || !error.temporary) throw error;
     context.reportProgress(`${host} does not answer, so it is unknown whether it can hold the address`);
   }
+}
+
+/** Asks the nodes whether they could hold the present addresses. One that does not answer has no known obstacle. */
+export async function askAddressObstacles(
+  context: AdminContext,
+  { document, hosts }: ClusterFacts,
+): Promise<AddressObstacles> {
+  const asked = addressOwners(document).flatMap(([owner, { addresses = [], addressCommand, redundantMachines }]) => {
+    const request = { addresses, command: addressCommand ?? null, present: addresses };
+    const machines = addresses.length === 0 ? [] : hosts.filter(({ host }) => redundantMachines.includes(host));
+    return machines.map(async (report) => ({
+      owner,
+      host: report.host,
+      obstacle: await askObstacle(context, report, request),
+    }));
+  });
+  const found = await Promise.all(asked);
+  return (owner, host) => found.find((each) => each.owner === owner && each.host === host)?.obstacle;
+}
+
+async function askObstacle(
+  context: AdminContext,
+  report: HostReport,
+  request: AddressRequest,
+): Promise<string | undefined> {
+  if (!isFrontEnd(report)) return `${report.host} is no front end. Give it the roles hub and access`;
+  if (!report.reachable) return undefined;
+  const response = await context.askHost(report.host, hostMethods.checkAddresses, request).catch(ignoreProblem);
+  // The fault begins with the address, which the callers name anyway.
+  return response?.fault?.replace(/^\S+: /, '');
 }

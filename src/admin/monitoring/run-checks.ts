@@ -14,9 +14,9 @@ import { journalChecks } from '../transport-rules/journal-checks.ts';
 import { upgradeChecks } from '../upgrade/upgrade-checks.ts';
 import { backupChecks } from './backup-checks.ts';
 import { credentialChecks } from './credential-checks.ts';
+import { floatingAddressChecks } from './floating-address-check.ts';
 import { hostChecks } from './host-checks.ts';
 import { machineChecks, quorumChecks, serverChecks } from './replication-checks.ts';
-import { spreadChecks } from './spread-check.ts';
 import { witnessLogChecks } from './witness-log-checks.ts';
 
 export interface CheckReports {
@@ -46,7 +46,7 @@ export async function runChecks(context: AdminContext, looked?: CheckReports): P
       ...machineChecks(facts),
       ...maintenanceChecks(facts.document),
       ...hostChecks(hosts, conditions, servedGroups(facts)),
-      ...spreadChecks(context.hostName, facts, conditions),
+      ...(await floatingAddressChecks(context, facts, conditions)),
       ...credentialChecks(context.hostName, facts.document, conditions),
       ...upgradeChecks(context.hostName, facts.document, hosts),
       ...(await postmasterChecks(context, facts)),

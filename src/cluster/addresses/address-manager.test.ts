@@ -35,6 +35,21 @@ for (const [whose, owner] of [
     assert(afterMs <= 2_600, `after ${afterMs} ms`);
   });
 
+test('address: the other host lacks its subnet: it never takes the address from a live or a dead holder', async () => {
+  const world = await worldWithAddress();
+  world.hosts.B.lacksSubnet = true;
+  const mark = { sinceMs: 0, comment: '', served: [] };
+  await world.administer((document: RegisterDocument | undefined) => document && markMaintenance(document, 'A', mark));
+  await world.pass(10_000);
+  assert(isHeldBy(world, 'A') && !isHeldBy(world, 'B'));
+  world.kill('A');
+  await world.passUntil(() => world.copy('B').isServing);
+  await world.pass(10_000);
+  assert(!isHeldBy(world, 'B'));
+  world.hosts.B.lacksSubnet = false;
+  await world.passUntil(() => isHeldBy(world, 'B'), 1_000);
+});
+
 test('address: its holder renews its lease a little late: no client is disconnected', async () => {
   for (const stallMs of [1_200, 1_600, 2_000, 2_800]) {
     const world = await worldWithAddress();

@@ -16,7 +16,7 @@ import { isSameMark, LeaseWatcher } from '../lease.ts';
 import type { FrontEndState } from '../register/document-records.ts';
 import { compose } from '../register/failover/changes.ts';
 import type { ChangeOutcome } from '../register/register.ts';
-import { isWanted, member, type RegisterDocument } from '../register/register-document.ts';
+import { type FloatingAddresses, isWanted, member, type RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 import { giveAddressesBack, setFrontEnd, takeAddresses } from './address-changes.ts';
 import { addressMarkOf, busiestHost, decideTaking } from './address-holder.ts';
@@ -31,6 +31,8 @@ export interface AddressPort {
   reaches(storageGroup: string): boolean;
   /** The hosts whose front ends are connected to a copy on this host. */
   frontEndsAt(storageGroup: string, copy: string): readonly string[];
+  /** False if the host lacks what these addresses need, such as their subnet. */
+  canHold(addresses: FloatingAddresses): boolean;
   /** Sets all the addresses that the host holds from now on. It is called repeatedly. */
   hold(addresses: readonly FloatingAddress[]): void;
 }
@@ -159,7 +161,9 @@ export class AddressManager {
   #decide(document: RegisterDocument, { owner, share }: ShareName, stoodStillMs: number): Taking | undefined {
     const { port, host, timing } = this.#options;
     const facts = { document, owner, share, host, frontEnd: port.frontEnd(), stoodStillMs };
-    return decideTaking({ ...facts, reach: this.#reachOf(document, owner) }, timing);
+    const taking = decideTaking({ ...facts, reach: this.#reachOf(document, owner) }, timing);
+    // The holder would let go of addresses that this host then fails to acquire.
+    return taking && port.canHold(addressOwner(document, owner) ?? {}) ? taking : undefined;
   }
 
   #reachOf(document: RegisterDocument, owner: string): MailReach {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setAddresses, takeAddresses } from '../addresses/address-changes.ts';
+import { CLUSTER } from '../addresses/address-owners.ts';
 import { successorsOf } from '../ownership/reachability.ts';
 import { evictNode } from '../register/configuration/configuration-changes.ts';
 import { markMaintenance } from '../register/configuration/node-maintenance.ts';
@@ -33,6 +35,7 @@ function verdictOn(group: Partial<StorageGroupRecord>, facts: Partial<Maintenanc
     hosts: all.map((host) => ({ host, roles: ['mailbox', 'hub', 'access'] })),
     exposedMessages: 0,
     keeperOf: () => undefined,
+    addressObstacleOf: () => undefined,
     ...facts,
   });
   return [...objections.map((each) => `no: ${each}`), ...risks.map((each) => `risk: ${each}`)].join('; ');
@@ -134,4 +137,21 @@ test('a node in maintenance: it is evicted: its mark goes with it', () => {
   const document = marked(documentOf(), 'C');
   const evicted = evictNode(document, 'C');
   assert.deepEqual([evicted?.maintenance, evicted?.version], [undefined, document.version + 1]);
+});
+
+test('maintenance: no other node can take over a floating address: a risk, with the reason of each node', () => {
+  const address = { addresses: ['192.0.2.20'], command: undefined };
+  const unheld = setAddresses(documentOf(three), CLUSTER, address) ?? assert.fail();
+  const heldBy = (host: string) =>
+    takeAddresses(unheld, { owner: CLUSTER, share: 0, host, faultMs: undefined }) ?? assert.fail();
+  const unfit = (...hosts: string[]) => ({
+    addressObstacleOf: (_: string, host: string) => (hosts.includes(host) ? `${host} lacks the subnet` : undefined),
+  });
+  assert.equal(verdictOn(three, { document: heldBy('A'), ...unfit('B') }), '');
+  assert.equal(verdictOn(three, { document: heldBy('B'), ...unfit('C') }), '');
+  assert.equal(
+    verdictOn(three, { document: heldBy('A'), ...unfit('B', 'C') }),
+    'risk: no other node can take over 192.0.2.20 from A (B lacks the subnet; C lacks the subnet)',
+  );
+  assert.match(verdictOn(three, { document: marked(heldBy('A'), 'C'), ...unfit('B') }), /; C is in maintenance\)/);
 });

@@ -6,9 +6,7 @@
  */
 
 import { abbreviatedList } from '../../base/problem.ts';
-import { addressOwners } from '../addresses/address-owners.ts';
-import { sharesOf } from '../addresses/address-shares.ts';
-import { isFrontEnd } from '../addresses/front-end-state.ts';
+import { type AddressObstacles, strandedAddresses } from '../addresses/stranded-addresses.ts';
 import { hostOf, isOn } from '../copy-name.ts';
 import type { SummaryCopyStatus } from '../copy-status.ts';
 import type { ServedGroup } from '../placement/active-spread.ts';
@@ -39,6 +37,7 @@ export interface MaintenanceFacts extends CopyAvailability {
   readonly exposedMessages: number;
   /** The host that keeps a storage group's witness log, or would. Undefined if there is none. */
   readonly keeperOf: (storageGroup: string) => Keeper | undefined;
+  readonly addressObstacleOf: AddressObstacles;
 }
 
 export interface Keeper {
@@ -83,7 +82,7 @@ export function judgeMaintenance(facts: MaintenanceFacts): MaintenanceVerdict {
       ...told('one-disk', (names, keeper) => `${newMail(names)} is on one disk only${why(keeper)}`),
       ...(exposedMessages > 0 ? [queued] : []),
       ...lastRoles(facts).map((role) => `no other host with the role ${role} is in service`),
-      ...strandedAddresses(facts).map((address) => `no other node can take over ${address}`),
+      ...strandedOn(facts),
     ],
     notes: [
       ...told('copies', (names) => `${newMail(names)} stays on two machines`),
@@ -148,14 +147,15 @@ function losesQuorum({ document, host, votes }: MaintenanceFacts): boolean {
   return left.length <= votes.length / 2;
 }
 
-/** The node's spread addresses for which no other working front end is left. */
-function strandedAddresses({ document, host, hosts, reachable }: MaintenanceFacts): readonly string[] {
-  const others = hosts
-    .flatMap((each) => (isFrontEnd(each) && each.host !== host && reachable.has(each.host) ? each.host : []))
-    .filter((other) => !isInMaintenance(document, other) && member(document.nodes, other)?.door !== 'closed');
-  return addressOwners(document)
-    .filter(([, { shares, redundantMachines }]) => shares && !redundantMachines.some((each) => others.includes(each)))
-    .flatMap(([, owner]) => sharesOf(owner).flatMap(({ holder, addresses }) => (holder === host ? addresses : [])));
+/** The node's floating addresses for which no other working front end is left. */
+function strandedOn({ document, host, reachable, addressObstacleOf }: MaintenanceFacts): readonly string[] {
+  const obstacleOf: AddressObstacles = (owner, other) => {
+    if (!reachable.has(other)) return `${other} does not answer`;
+    if (isInMaintenance(document, other)) return `${other} is in maintenance`;
+    const isClosed = member(document.nodes, other)?.door === 'closed';
+    return isClosed ? `clients cannot reach ${other}` : addressObstacleOf(owner, other);
+  };
+  return strandedAddresses(document, obstacleOf).flatMap(({ holder, text }) => (holder === host ? text : []));
 }
 
 function lastRoles({ document, host, hosts, reachable }: MaintenanceFacts): readonly string[] {

@@ -39,6 +39,8 @@ interface Host {
   frontEnd: FrontEndState | undefined;
   /** Its front ends reach no copy. */
   isCutOff?: boolean;
+  /** Whether it is unable to hold the floating addresses. */
+  lacksSubnet?: boolean;
   /** The floating addresses that the host holds now. */
   held: readonly FloatingAddress[];
 }
@@ -149,6 +151,7 @@ export class ClusterWorld {
         frontEnd: () => host.frontEnd,
         reaches: () => !host.isCutOff,
         frontEndsAt: () => Object.entries(this.hosts).flatMap(([each, { isCutOff }]) => (isCutOff ? [] : each)),
+        canHold: () => host.lacksSubnet !== true,
         hold: (addresses) => {
           host.held = addresses;
         },

@@ -17,10 +17,10 @@ import { isFrontEnd, SteadyFrontEnd } from '../../cluster/addresses/front-end-st
 import { OutageHold } from '../../cluster/addresses/outage-hold.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { FrontEndState } from '../../cluster/register/document-records.ts';
-import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { FloatingAddresses, RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { networksOf } from '../../platform/config/config-lookups.ts';
-import { addressError } from '../../platform/network/floating-addresses/address-checks.ts';
+import { addressError, ownAddressError } from '../../platform/network/floating-addresses/address-checks.ts';
 import { runAddressCommand } from '../../platform/network/floating-addresses/address-program.ts';
 import { HeldAddresses } from '../../platform/network/floating-addresses/held-addresses.ts';
 import { isConnected } from '../../platform/network/network-cards.ts';
@@ -102,6 +102,11 @@ export class HostAddresses implements AddressPort {
 
   frontEndsAt(storageGroup: string, copy: string): readonly string[] {
     return this.#options.copies.view(storageGroup, copy)?.doors ?? [];
+  }
+
+  canHold({ addresses = [], addressCommand }: FloatingAddresses): boolean {
+    const { host } = this.#options.config;
+    return ownAddressError({ host, addresses, command: addressCommand ?? null, present: addresses }) === undefined;
   }
 
   hold(addresses: readonly FloatingAddress[]): void {

@@ -89,6 +89,7 @@ export class SimulatedFrontEnd {
       frontEnd: () => steady.state,
       reaches: () => this.hub.activeEpoch !== undefined,
       frontEndsAt: () => this.#viewOf(this.#options.machine)?.doors ?? [],
+      canHold: () => true,
       hold: (held) => {
         const written = held.map(({ address }) => address);
         for (const address of addresses) address.hold(this.host, written.includes(address.written));

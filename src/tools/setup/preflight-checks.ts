@@ -24,7 +24,7 @@ export interface HostNeeds {
 export async function obstaclesTo({ dataFolder, address, ports, movesAddress }: HostNeeds): Promise<readonly string[]> {
   const ofPorts = await Promise.all(ports.map((port) => portObstacle(address, port)));
   const ofAddress =
-    movesAddress && !isSystemService(dataFolder) && !(await mayChangeAddresses())
+    movesAddress && !isSystemService(dataFolder) && !mayChangeAddresses()
       ? 'the floating address needs the program ip and the right CAP_NET_ADMIN. Run this as root'
       : undefined;
   const all = [folderObstacle(dataFolder), ...ofPorts, ofAddress, clockObstacle(Date.now())];

@@ -15,6 +15,7 @@ import {
 import { planEmptying } from '../../../cluster/placement/active-spread.ts';
 import { maintenanceOf, markMaintenance } from '../../../cluster/register/configuration/node-maintenance.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
+import { askAddressObstacles } from '../../cluster/address-checks.ts';
 import { type ClusterFacts, gatherFacts } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext, HostCondition, QueueTraffic } from '../../context.ts';
@@ -28,7 +29,7 @@ export const startNodeMaintenance = declareCommand({
   name: 'Start-NodeMaintenance',
   synopsis: 'Empties a node, so that it can be updated, restarted or switched off.',
   description:
-    'Moves its active copies and floating addresses to other nodes, and keeps failbacks, moves and new copies away from it until Stop-NodeMaintenance. While it runs, it still votes and replicates, and takes over if no other node can. Refused if a storage group would have no healthy copy left, or the votes no quorum. If mail would be on one disk only while the node is off, as in a pair without a working witness log, or if it is the last front end, -Force is required; on a terminal you confirm instead. If the command is interrupted, run it again.',
+    'Moves its active copies and floating addresses to other nodes, and keeps failbacks, moves and new copies away from it until Stop-NodeMaintenance. While it runs, it still votes and replicates, and takes over if no other node can. Refused if a storage group would have no healthy copy left, or the votes no quorum. If mail would be on one disk only while the node is off, as in a pair without a working witness log, or if it is the last front end or the only node that can hold a floating address, -Force is required; on a terminal you confirm instead. If the command is interrupted, run it again.',
   parameters: () =>
     z.strictObject({
       Identity: name('The node.'),
@@ -85,6 +86,7 @@ async function factsAbout(context: AdminContext, host: string): Promise<Maintena
     votes: votes.map((vote) => ({ host: vote.kind === 'host' ? vote.name : undefined, counts: vote.failure === null })),
     exposedMessages: queuesOf(conditions, host).reduce((sum, { exposedMessages }) => sum + exposedMessages, 0),
     keeperOf: (storageGroup) => keepers.get(storageGroup),
+    addressObstacleOf: await askAddressObstacles(context, facts),
   };
 }
 

@@ -3,6 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
 import { isProblem, messageOf, Problem } from '../../../base/problem.ts';
+import { strandedAddresses } from '../../../cluster/addresses/stranded-addresses.ts';
 import { hostOf } from '../../../cluster/copy-name.ts';
 import { isInMaintenance } from '../../../cluster/register/configuration/node-maintenance.ts';
 import type { FailoverTest, FailoverTestEvent } from '../../../cluster/register/document-records.ts';
@@ -20,6 +21,7 @@ import { applyChange } from '../../recipients/change-mailbox.ts';
 import { mailboxesAmong } from '../../recipients/mailbox-lists.ts';
 import { createMailbox } from '../../recipients/mailboxes.ts';
 import { storageMethods } from '../../storage-methods.ts';
+import { askAddressObstacles } from '../address-checks.ts';
 import { failoverTestColumns, failoverTestRow } from '../failover-tests.ts';
 import { checkMove, handOff } from '../move-server.ts';
 
@@ -43,7 +45,7 @@ export const testFailover = declareCommand({
   name: 'Test-Failover',
   synopsis: 'Tests a failover and back, and measures the effect on users.',
   description:
-    'Test clients continuously send and read mail through a host with the hub and access roles, while the clustered mailbox server moves to another of its machines and back. Each row shows the longest wait, and whether messages were lost or duplicated. With -Crash, the active copy is killed until another machine takes over, and the server then moves back. Real users are interrupted just as long. The messages go to the mailbox failover-test, which is removed afterwards. Get-FailoverTest shows the result again.',
+    'Test clients continuously send and read mail through a host with the hub and access roles, while the clustered mailbox server moves to another of its machines and back. Each row shows the longest wait, and whether messages were lost or duplicated. With -Crash, the active copy is killed until another machine takes over, and the server then moves back. Real users are interrupted just as long. The messages go to the mailbox failover-test, which is removed afterwards. Get-FailoverTest shows the result again. Refused if no other node can take over a floating address of the server.',
   parameters: () =>
     z.strictObject({
       Identity: name('The clustered mailbox server.'),
@@ -62,7 +64,8 @@ export const testFailover = declareCommand({
     { line: 'Test-Failover mbx01 -Crash', what: 'Simulates a process crash.' },
   ],
   handler: async (context, { Identity: identity, TargetMachine: wanted, Crash: isCrash }) => {
-    const { document } = await gatherFacts(context);
+    const facts = await gatherFacts(context);
+    const { document } = facts;
     const server = findServer(document, identity);
     const [group] = storageGroupsOf(document).filter(({ server: name }) => name === server.name);
     const first = hostOf(group?.record.active ?? '');
@@ -72,6 +75,7 @@ export const testFailover = declareCommand({
         ? (others.find((other) => !isInMaintenance(document, other)) ?? others[0])
         : sameName(others, wanted);
     if (group === undefined || first === '' || target === undefined) throw cannot(server.name, first, wanted);
+    await mustKeepAddresses(context, facts, server.name);
     const drill = { server: server.name, group: group.name, ...(await prepareMailbox(context, group)) };
     const events: FailoverTestEvent[] = [];
     const report = { server: server.name, atMs: Date.now(), events };
@@ -108,6 +112,15 @@ function cannot(server: string, active: string, wanted: string | undefined): Pro
   const other = wanted === undefined ? 'it has no other machine' : `${wanted} is not another of its machines`;
   const state = active === '' ? 'it is not online. Get-ClusteredMailboxServerStatus says why' : `${other}. Add one`;
   return new Problem('TestRefused', `Cannot test a failover of ${server}: ${state}.`);
+}
+
+/** The test clients use a host's own address, so they would not notice a floating one that cannot move. */
+async function mustKeepAddresses(context: AdminContext, facts: ClusterFacts, server: string): Promise<void> {
+  const all = strandedAddresses(facts.document, await askAddressObstacles(context, facts));
+  const stranded = all.find(({ owner }) => owner === server);
+  if (stranded === undefined) return;
+  const state = `users would lose their mail service, because ${stranded.text}`;
+  throw new Problem('TestRefused', `Cannot confirm that ${server} fails over: ${state}.`);
 }
 
 /** Reuses the mailbox that an interrupted test has left. */

@@ -1,5 +1,5 @@
-/** Checks whether this machine could hold floating addresses before they are set, and explains how to fix it if not. */
-import { access, constants, stat } from 'node:fs/promises';
+/** Checks whether this machine could hold floating addresses, and explains how to fix it if not. */
+import { accessSync, constants, statSync } from 'node:fs';
 import { isLoopback } from '../../../base/wire/ip-address.ts';
 import {
   bareAddress,
@@ -19,43 +19,51 @@ export interface FitnessQuery {
   readonly present: readonly string[];
 }
 
-export async function addressError({ host, addresses, command, present }: FitnessQuery): Promise<string | undefined> {
-  if (command !== null) {
-    return (await isProgram(command))
+/** Also looks for another machine that uses one of the new addresses. */
+export async function addressError(query: FitnessQuery): Promise<string | undefined> {
+  const fault = ownAddressError(query);
+  if (fault !== undefined || query.command !== null) return fault;
+  const [cards, known] = [cardAddresses(), query.present.map(bareAddress)];
+  for (const moving of query.addresses.flatMap((written) => parseFloatingAddress(written) ?? [])) {
+    const isOurs =
+      isLoopback(moving.ip) || known.includes(moving.text) || cards.some(({ address }) => address === moving.text);
+    const card = isOurs ? undefined : placeFor(moving, cards)?.card;
+    if (card !== undefined && (await isTakenByOther(moving.text, card)))
+      return `${moving.text}: another machine answers there, as ${query.host} sees it. Use a free address`;
+  }
+  return undefined;
+}
+
+/** What this machine lacks: a subnet, a capability or the administrator's program. It sends no packet. */
+export function ownAddressError({ host, addresses, command, present }: FitnessQuery): string | undefined {
+  if (command !== null)
+    return isProgram(command)
       ? undefined
       : `${addresses[0]}: ${host} has no program ${command} that it may run. Put it there`;
-  }
   const known = present.map(bareAddress);
   for (const written of addresses) {
     const moving = parseFloatingAddress(written);
     if (moving === undefined) return `${written}: it is not an address`;
-    const fault = await faultOf(host, moving, known.includes(moving.text));
+    const fault = faultOf(host, moving, known.includes(moving.text));
     if (fault !== undefined) return `${moving.text}: ${fault}`;
   }
   return undefined;
 }
 
-async function isProgram(path: string): Promise<boolean> {
+function isProgram(path: string): boolean {
   try {
-    await access(path, constants.X_OK);
-    return (await stat(path)).isFile();
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
   } catch {
     return false;
   }
 }
 
-async function faultOf(host: string, moving: WrittenAddress, isPresent: boolean): Promise<string | undefined> {
+function faultOf(host: string, moving: WrittenAddress, isPresent: boolean): string | undefined {
   if (isLoopback(moving.ip)) return undefined;
-  const cards = cardAddresses();
-  const fault = subnetError(host, moving, cards, isPresent);
-  if (fault !== undefined) return fault;
-  if (!(await mayChangeAddresses())) {
-    return `${host} may not change its addresses. Give its service the capability CAP_NET_ADMIN ("systemctl edit holdfast", AmbientCapabilities=CAP_NET_ADMIN) and restart it, or let a program do it with -AddressCommand`;
-  }
-  const { card } = placeFor(moving, cards) ?? {};
-  if (isPresent || card === undefined || cards.some(({ address }) => address === moving.text)) return undefined;
-  if (!(await isTakenByOther(moving.text, card))) return undefined;
-  return `another machine answers there, as ${host} sees it. Use a free address`;
+  const fault = subnetError(host, moving, cardAddresses(), isPresent);
+  if (fault !== undefined || mayChangeAddresses()) return fault;
+  return `${host} may not change its addresses. Give its service the capability CAP_NET_ADMIN ("systemctl edit holdfast", AmbientCapabilities=CAP_NET_ADMIN) and restart it, or let a program do it with -AddressCommand`;
 }
 
 /** Checks the address against the subnets of the host's network cards. */

@@ -8,6 +8,7 @@
 
 import { execFile } from 'node:child_process';
 import { createSocket } from 'node:dgram';
+import { existsSync, readFileSync } from 'node:fs';
 import { open, readFile, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -213,8 +214,8 @@ export async function runAddressCommand(program: string, verb: 'add' | 'remove',
 }
 
 /** Whether `ip`, started by this process, may change addresses. */
-export async function mayChangeAddresses(): Promise<boolean> {
-  const status = await readFile('/proc/self/status', 'utf8').catch(() => '');
+export function mayChangeAddresses(): boolean {
+  const status = existsSync('/proc/self/status') ? readFileSync('/proc/self/status', 'utf8') : '';
   const has = (set: string): boolean => {
     const digits = new RegExp(`^${set}:\\s*([0-9a-f]+)$`, 'm').exec(status)?.[1] ?? '0';
     return (BigInt(`0x${digits}`) & MAY_CHANGE_ADDRESSES) !== 0n;

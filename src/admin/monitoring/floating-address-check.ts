@@ -1,32 +1,36 @@
 /**
- * The health check FloatingAddresses, for addresses that are spread over the nodes: each has a holder that clients
- * reach, and no node lacks its part for longer than the return of an address takes.
+ * The health check FloatingAddresses: another node could take over each address. Addresses that are spread also have a
+ * holder that clients reach, and no node lacks its part for longer than the return of an address takes.
  */
 import { SECOND_MS } from '../../base/units.ts';
 import { type AddressOwner, addressOwners } from '../../cluster/addresses/address-owners.ts';
 import { countHeld, sharesOf } from '../../cluster/addresses/address-shares.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import { strandedAddresses } from '../../cluster/addresses/stranded-addresses.ts';
 import { isInMaintenance } from '../../cluster/register/configuration/node-maintenance.ts';
 import { member } from '../../cluster/register/register-document.ts';
 import type { CheckResult } from '../check-result.ts';
+import { askAddressObstacles } from '../cluster/address-checks.ts';
 import { type ClusterFacts, reachableHosts } from '../cluster-facts.ts';
-import type { HostCondition } from '../context.ts';
+import type { AdminContext, HostCondition } from '../context.ts';
 import { joined } from './replication-checks.ts';
 
 /** A move that is due takes one change of the register. */
 const OVERDUE_MS = 10 * SECOND_MS;
 
-export function spreadChecks(
-  server: string,
+export async function floatingAddressChecks(
+  context: AdminContext,
   facts: ClusterFacts,
   conditions: readonly HostCondition[],
-): readonly CheckResult[] {
-  const spread = addressOwners(facts.document).filter(([, { shares }]) => shares !== undefined);
-  const faults = spread.flatMap(([name, owner]) => [
-    ...holderFaults(facts, owner),
-    ...balanceFaults(facts, conditions, name, owner),
-  ]);
-  return spread.length === 0 ? [] : [{ server, check: 'FloatingAddresses', error: joined(faults) }];
+): Promise<readonly CheckResult[]> {
+  const owners = addressOwners(facts.document).filter(([, { addresses = [] }]) => addresses.length > 0);
+  if (owners.length === 0) return [];
+  const stranded = strandedAddresses(facts.document, await askAddressObstacles(context, facts));
+  const ofSpread = owners
+    .filter(([, { shares }]) => shares !== undefined)
+    .flatMap(([name, owner]) => [...holderFaults(facts, owner), ...balanceFaults(facts, conditions, name, owner)]);
+  const error = joined([...stranded.map(({ text }) => text), ...ofSpread]);
+  return [{ server: context.hostName, check: 'FloatingAddresses', error }];
 }
 
 function holderFaults(facts: ClusterFacts, owner: AddressOwner): readonly string[] {
