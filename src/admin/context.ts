@@ -266,6 +266,8 @@ export interface HostCondition {
   readonly isLogHung: boolean;
   /** Why the systemd unit that runs the service will not start at the next boot. */
   readonly unitObstacle?: 'disabled' | 'masked';
+  /** The limit on the file descriptors of each of its processes. */
+  readonly openFilesLimit?: number | undefined;
   /** Set while a node is too slow to keep its lease. */
   readonly overload?: OverloadReport | undefined;
   /** Load balancers should send no clients here. */

@@ -79,7 +79,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
     report: () => ({
       ...parts.report(),
       ...first?.alerts.report(),
-      portFaults: [...switched.flatMap(({ faults }) => faults), ...api.faults()],
+      portFaults: [...switched.flatMap(({ faults }) => faults), ...api.faults(), ...parts.descriptors.faults],
     }),
     ...(first && { testAlert: () => first.alerts.test() }),
     read: parts.read,

@@ -85,7 +85,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     listeners: listenersOf(clients),
     hostName: config.host,
     greetsAs: () => (parts.internet().fqdn === '' ? config.host : publicNameOf(parts)),
-    prepare: (server) => parts.proxied.before(server),
+    prepare: parts.prepareForUsers,
     track: traffic.countingRejections(tracking.track),
     certificate,
     allowPlaintextLogin: config.allowPlaintextLogin,
@@ -103,7 +103,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     onFatal: (error) => endWithFailedLog(error, logger),
   });
   serve(parts, hub, queues, {
-    report: () => ({ ...parts.report(), spamFilter: judges.spamFilter.report() }),
+    report: () => ({ ...parts.report(), spamFilter: judges.spamFilter.report(), portFaults: parts.descriptors.faults }),
     stop: async () => {
       outgoing.close();
       await Promise.all([worker.close(), tracking.flush()]);

@@ -1,7 +1,6 @@
 /** The parts that the hub's and the access role's processes have in common, built from the host's configuration. */
 
 import { existsSync } from 'node:fs';
-import type { Server } from 'node:net';
 import { join } from 'node:path';
 import { descriptionMethods, hostMethods } from '../admin/host-methods.ts';
 import { assert } from '../base/assert.ts';
@@ -10,6 +9,7 @@ import { temporaryProblem } from '../base/problem.ts';
 import { type SharedState, unshared } from '../base/shared/shared-state.ts';
 import { Admission } from '../base/wire/admission.ts';
 import type { Network } from '../base/wire/network.ts';
+import type { PrepareServer } from '../base/wire/refusals.ts';
 import { CopyFinder } from '../copy-api/client/copy-finder.ts';
 import { GroupFinders } from '../directory/known-groups.ts';
 import { Authenticator, type Logins } from '../directory/login/authentication.ts';
@@ -25,10 +25,12 @@ import { MAX_ACCESS_PROCESSES } from '../platform/config/config.ts';
 import { copiesIn } from '../platform/network/channels/endpoints.ts';
 import { LocalSockets } from '../platform/network/channels/local-sockets.ts';
 import type { TlsNetwork } from '../platform/network/channels/tls-network.ts';
+import { ClientDescriptors } from '../platform/network/client-descriptors.ts';
 import { admitInOrder } from '../platform/network/intercept-connections.ts';
 import { ProxiedConnections } from '../platform/network/proxied-connections.ts';
 import { tuneGarbageCollection } from '../platform/process/gc-tuning.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
+import { openFilesLimit } from '../platform/process/open-files.ts';
 import { pinoLogger } from '../platform/process/pino-logger.ts';
 import { type SiblingPlace, takeSiblingPlace } from '../platform/shared/shared-folder.ts';
 import { countedLogins } from '../processes/access/counted-logins.ts';
@@ -77,8 +79,9 @@ export interface RoleParts {
   /** Handles the PROXY protocol on all client ports. */
   readonly proxied: ProxiedConnections;
   readonly admission: Admission;
-  /** Adds `proxied` and `admission` to a server. Administrators and health probes do not queue behind users. */
-  readonly prepareForUsers: (server: Server) => void;
+  readonly descriptors: ClientDescriptors;
+  /** Adds those three to a server. The console's port needs none of the users' room, and does not queue behind them. */
+  readonly prepareForUsers: PrepareServer;
 }
 
 export async function openRole(dataFolder: string, role: 'hub' | 'access'): Promise<RoleParts> {
@@ -170,11 +173,13 @@ function internetParts(dataFolder: string, logger: Logger) {
   const internet = localSettings(hostFiles.internet(dataFolder), defaultInternetSettings, machineClock);
   const proxied = new ProxiedConnections({ proxies: () => internet().proxyAddresses, clock: machineClock, logger });
   const admission = new Admission(machineClock);
-  const prepareForUsers = (server: Server): void => {
+  const descriptors = new ClientDescriptors(machineClock, logger, openFilesLimit());
+  const prepareForUsers: PrepareServer = (server, refuse) => {
     admitInOrder(server, admission);
+    descriptors.guard(server, refuse);
     proxied.before(server);
   };
-  return { internet, proxied, admission, prepareForUsers };
+  return { internet, proxied, admission, descriptors, prepareForUsers };
 }
 
 function readerOf({ finders }: GroupFinders): RoleHandlers['read'] {

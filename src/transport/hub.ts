@@ -2,6 +2,7 @@
 
 import type { Server } from 'node:net';
 import { ConnectionLimiter, type ConnectionLimits } from '../base/wire/connection-limiter.ts';
+import type { PrepareServer } from '../base/wire/refusals.ts';
 import { defaultSmtpConnections, defaultTransportSettings } from '../settings/transport-settings.ts';
 import { HubCore, type HubCoreOptions, type HubStatus } from './hub-core.ts';
 import { receptionLimits } from './limits.ts';
@@ -26,8 +27,7 @@ export interface HubOptions extends HubCoreOptions {
   readonly hostName: string;
   /** The name in the greeting, read at each connection. Default: `hostName`. */
   readonly greetsAs?: () => string;
-  /** Called with each server before it listens. */
-  readonly prepare?: (server: Server) => void;
+  readonly prepare?: PrepareServer;
   readonly certificate: ServerCertificate;
   readonly allowPlaintextLogin: boolean;
   readonly login: ReceptionPorts['login'];
@@ -59,7 +59,7 @@ export interface Hub extends Pick<HubCore, 'addStorageGroup' | 'removeStorageGro
 export async function startHub(options: HubOptions): Promise<Hub> {
   const core = await HubCore.open(options);
   const listeners = makeListeners(options, core);
-  for (const { server } of listeners) options.prepare?.(server);
+  for (const listener of listeners) options.prepare?.(listener.server, (socket) => listener.refuseConnection(socket));
   const close = async () => {
     await Promise.all(listeners.map((listener) => listener.stop()));
     await core.close();

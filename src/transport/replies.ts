@@ -104,6 +104,7 @@ export const replies = {
   loginWrong: reply(535, '5.7.8 Wrong user or password'),
   loginDisabled: reply(535, '5.7.1 SMTP submission is disabled for the account. Ask your administrator'),
   loginUnavailable: reply(454, '4.7.0 Logins cannot be checked now, try again later'),
+  tooManyConnections: reply(421, '4.3.2 Too many connections, try again later'),
   tooManyFromAddress: reply(421, '4.7.0 Too many connections from this address'),
   tooManyErrors: reply(421, '4.7.0 Too many errors'),
   tooSlow: reply(421, '4.4.2 The message took too long'),

@@ -14,6 +14,7 @@ import { ConnectionLimiter, type ConnectionLimits } from '../../base/wire/connec
 import { type Listen, type ListenPlace, listenAt } from '../../base/wire/listen.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { ReadScheduler } from '../../base/wire/read-scheduler.ts';
+import { type PrepareServer, Refusals } from '../../base/wire/refusals.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { CopyLanes } from '../../copy-api/client/copy-lanes.ts';
 import type { Logins } from '../../directory/login/authentication.ts';
@@ -21,9 +22,6 @@ import { ClientConnection } from './client-connection.ts';
 import type { FrontProtocol } from './protocol.ts';
 import { ReplayBudget } from './replay-buffer.ts';
 
-/** At most this many refused clients at a time get a response. Others are just closed, which is cheaper. */
-const MAX_REFUSALS = 50;
-const REFUSAL_MS = 5_000;
 const TOO_MANY_CONNECTIONS = 'Too many connections, try again later';
 const LOG_EVERY_MS = 60_000;
 const ALL = 'all';
@@ -43,8 +41,7 @@ export interface FrontOptions extends SharingOptions {
   readonly logger: Logger;
   /** Read for each new connection. */
   readonly limits: () => ConnectionLimits;
-  /** Called with each server before it listens. */
-  readonly prepare?: (server: net.Server) => void;
+  readonly prepare?: PrepareServer;
   readonly listen?: Listen;
 }
 
@@ -80,12 +77,12 @@ export async function startFront(options: FrontOptions): Promise<Front> {
   };
   const ports: number[] = [];
   const listenAlso: Front['listenAlso'] = async ({ address, port, implicitTls }) => {
+    const refuse = (socket: net.Socket): void => clients.refuse(socket, implicitTls ? secureContext : undefined);
     const server = net.createServer({ pauseOnConnect: false }, (socket) => {
-      if (clients.takePlace(socket))
-        clients.add(socket, new ClientConnection({ ...shared, socket, implicitTls, secureContext }));
-      else clients.refuse(socket, implicitTls ? secureContext : undefined);
+      if (!clients.takePlace(socket)) return refuse(socket);
+      clients.add(socket, new ClientConnection({ ...shared, socket, implicitTls, secureContext }));
     });
-    options.prepare?.(server);
+    options.prepare?.(server, refuse);
     ports.push(await open(server, { address, port }, options));
     servers.push(server);
     return server;
@@ -120,13 +117,14 @@ class ClientSet {
   /** By address, and `ALL`. */
   readonly #counts: Counts;
   readonly #limiter: ConnectionLimiter;
-  #refusals = 0;
+  readonly #refusals: Refusals;
   #refusedSinceLogged = 0;
   #nextLogMs = 0;
 
   constructor(options: FrontOptions, counts: Counts) {
     this.#options = options;
     this.#counts = counts;
+    this.#refusals = new Refusals(options.clock);
     this.#limiter = new ConnectionLimiter(options.limits);
   }
 
@@ -138,7 +136,10 @@ class ClientSet {
   takePlace(socket: net.Socket): boolean {
     const address = socket.remoteAddress ?? '';
     const limiter = this.#limiter;
-    if (!this.#counts.takeAll([address, limiter.maxFrom(address)], [ALL, limiter.maxConnections])) return false;
+    if (!this.#counts.takeAll([address, limiter.maxFrom(address)], [ALL, limiter.maxConnections])) {
+      this.#logRefusal(address);
+      return false;
+    }
     socket.once('close', () => {
       this.#clients.delete(socket);
       this.#counts.release(address, ALL);
@@ -152,23 +153,10 @@ class ClientSet {
 
   /** `secureContext` is given if the client uses implicit TLS. */
   refuse(socket: net.Socket, secureContext: tls.SecureContext | undefined): void {
-    socket.on('error', () => socket.destroy());
-    this.#logRefusal(socket.remoteAddress);
-    if (this.#refusals >= MAX_REFUSALS) return void socket.destroy();
-    this.#refusals += 1;
-    const cancel = this.#options.clock.after(REFUSAL_MS, () => socket.destroy());
-    socket.once('close', () => {
-      this.#refusals -= 1;
-      cancel();
-    });
-    const line = this.#options.protocol.farewell(TOO_MANY_CONNECTIONS);
-    if (secureContext === undefined) return void socket.end(line);
-    const secured = new tls.TLSSocket(socket, { isServer: true, secureContext });
-    secured.on('error', () => socket.destroy());
-    secured.once('secure', () => secured.end(line));
+    this.#refusals.refuse(socket, this.#options.protocol.farewell(TOO_MANY_CONNECTIONS), secureContext);
   }
 
-  #logRefusal(remoteAddress: string | undefined): void {
+  #logRefusal(remoteAddress: string): void {
     const { clock, logger, protocol } = this.#options;
     this.#refusedSinceLogged += 1;
     if (clock.monotonicMs() < this.#nextLogMs) return;

@@ -149,8 +149,8 @@ const advice: Readonly<Record<string, Advice>> = {
     'Start that host, or read its log. Users can use another front end.',
   ),
   FloatingAddresses: {
-    title: 'The floating addresses are not spread',
-    next: 'Repair the node that is named. Its address returns automatically.',
+    title: 'A node cannot hold a floating address',
+    next: 'Repair the node that is named. A spread address returns to it automatically.',
     page: 'docs/guide/floating-address.md',
   },
   LdapDirectory: {
@@ -214,6 +214,11 @@ const advice: Readonly<Record<string, Advice>> = {
     'overload',
     'Reduce its load, or allow more time with Set-Cluster -TakeoverTime.',
   ),
+  OpenFiles: {
+    title: 'A host may open too few files',
+    next: 'Raise LimitNOFILE or ulimit -n for its service, and restart it.',
+    page: 'docs/guide/installation.md',
+  },
   StartAtBoot: {
     title: 'A host will not start after a reboot',
     next: 'Run systemctl enable holdfast on that host. Unmask a masked unit first.',

@@ -10,6 +10,8 @@ import { spamChecks } from '../mailflow/spam-filter.ts';
 import { joined, lowDiskSpace } from './replication-checks.ts';
 
 const MOST_NAMED = 5;
+/** With this many, a front end admits 12,000 clients. */
+const MIN_OPEN_FILES = 16_384;
 const LOG_HUNG = "this host's log disk is hung: lines are buffered, and dropped beyond 1 MiB";
 
 /** `served` lists the storage groups that have a serving copy, which a front end must therefore find. */
@@ -39,6 +41,7 @@ export function hostChecks(
       ...moveChecks(condition),
       ...overloadChecks(condition),
       ...startChecks(condition),
+      ...(isFrontEnd(host) || roles.includes('mailbox') ? openFilesChecks(condition) : []),
       ...(condition.isLogHung ? [{ server, check: 'HostLog', error: LOG_HUNG }] : []),
     ];
   });
@@ -101,6 +104,13 @@ function startChecks({ host: server, unitObstacle }: HostCondition): readonly Ch
   const next = `${unitObstacle === 'masked' ? 'systemctl unmask holdfast && ' : ''}systemctl enable holdfast`;
   const error = `holdfast.service is ${unitObstacle}, so this host stays down after a reboot. Run there, as root: ${next}`;
   return [{ server, check: 'StartAtBoot', error }];
+}
+
+function openFilesChecks({ host: server, openFilesLimit = MIN_OPEN_FILES }: HostCondition): readonly CheckResult[] {
+  if (openFilesLimit >= MIN_OPEN_FILES) return [];
+  const state = `the limit on open files is ${openFilesLimit}, and each client's connection needs one`;
+  const error = `${state}. Raise it to 524288 (LimitNOFILE in a systemd unit, or ulimit -n), and restart the service`;
+  return [{ server, check: 'OpenFiles', error }];
 }
 
 function queueChecks({ host: server, freeBytes, doors: frontEnds }: HostCondition): readonly CheckResult[] {

@@ -16,6 +16,7 @@ import { identityFolders } from '../../platform/certificates/identity.ts';
 import type { ClientPorts, HostConfig } from '../../platform/config/config.ts';
 import { freeBytesIn } from '../../platform/disk/folders.ts';
 import { type MailPort, probePort } from '../../platform/network/probe-port.ts';
+import { openFilesLimit } from '../../platform/process/open-files.ts';
 import { logWaitedMs } from '../../platform/process/pino-logger.ts';
 import { unitObstacle } from '../../platform/process/systemd-unit.ts';
 import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
@@ -115,6 +116,7 @@ export class HostConditions {
       turns: this.#turns.report(),
       ...(jobTurns !== undefined && { jobTurns }),
       ...(unit !== undefined && { unitObstacle: unit }),
+      openFilesLimit: openFilesLimit(),
       isLogHung: logWaitedMs() > defaultTiming.hangMs,
     };
     return fault === undefined ? own : { ...own, addressFault: fault };

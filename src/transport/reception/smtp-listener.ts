@@ -19,6 +19,7 @@ import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
 import type { ConnectionLimiter } from '../../base/wire/connection-limiter.ts';
+import { Refusals } from '../../base/wire/refusals.ts';
 import { domainOf } from '../../mail/transit/outgoing/outgoing.ts';
 import { claimsProbe } from '../../mail/transit/probe-sender.ts';
 import { noTracking, type Track } from '../../mail/transit/tracking.ts';
@@ -78,12 +79,14 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   readonly isLmtp: boolean;
   readonly delaysGreeting: boolean;
   readonly #ports: SmtpListenerOptions;
+  readonly #refusals: Refusals;
   readonly #sockets = new Set<net.Socket>();
   readonly #states = new WeakMap<SMTPServerSession, SessionState>();
 
   constructor(options: SmtpListenerOptions) {
     super(libraryOptions(options));
     this.#ports = options;
+    this.#refusals = new Refusals(options.clock);
     const authMethods = (): string[] =>
       options.login.scram?.isOffered() === true ? [...LOGIN_METHODS, SCRAM] : LOGIN_METHODS;
     Object.defineProperty(this.options, 'authMethods', { get: authMethods });
@@ -121,6 +124,16 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     }
     await closed;
     for (const socket of this.#sockets) socket.destroy();
+  }
+
+  /** For a connection that the library must not get, because the process has no room for it. */
+  refuseConnection(socket: net.Socket): void {
+    const { code, text } = replies.tooManyConnections;
+    this.#refusals.refuse(
+      socket,
+      `${code} ${text}\r\n`,
+      this.#ports.implicitTls ? this.secureContext.get('*') : undefined,
+    );
   }
 
   override connect(...[socket, socketOptions]: Parameters<SMTPServer['connect']>): void {

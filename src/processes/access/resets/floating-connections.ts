@@ -3,8 +3,10 @@
  * (docs/internals/design/connection-resets.md). It reports its connections to the other hosts that can hold the
  * address, closes them when the address leaves, and resets the previous holder's when the address arrives.
  */
-import type { Server, Socket } from 'node:net';
+
+import type { Socket } from 'node:net';
 import type { Network } from '../../../base/wire/network.ts';
+import type { PrepareServer } from '../../../base/wire/refusals.ts';
 import { addressOf, type ConnectionKey, keyOf } from './connection-list.ts';
 import { resetLimits } from './limits.ts';
 import type { Receipt } from './report-method.ts';
@@ -48,9 +50,9 @@ export class FloatingConnections {
   }
 
   /** Extends a server's `prepare` hook. The tracking sees a socket first, since a PROXY header hides the TCP peer. */
-  tracking(prepare: (server: Server) => void): (server: Server) => void {
-    return (server) => {
-      prepare(server);
+  tracking(prepare: PrepareServer): PrepareServer {
+    return (server, refuse) => {
+      prepare(server, refuse);
       server.prependListener('connection', (socket) => this.#track(socket));
     };
   }
