@@ -1,8 +1,7 @@
 /** Assembles the hub from its core and its listeners. */
 
-import type { Server } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import { ConnectionLimiter, type ConnectionLimits } from '../base/wire/connection-limiter.ts';
-import type { PrepareServer } from '../base/wire/refusals.ts';
 import { defaultSmtpConnections, defaultTransportSettings } from '../settings/transport-settings.ts';
 import { HubCore, type HubCoreOptions, type HubStatus } from './hub-core.ts';
 import { receptionLimits } from './limits.ts';
@@ -27,7 +26,8 @@ export interface HubOptions extends HubCoreOptions {
   readonly hostName: string;
   /** The name in the greeting, read at each connection. Default: `hostName`. */
   readonly greetsAs?: () => string;
-  readonly prepare?: PrepareServer;
+  /** Called with each server before it listens. `refuse` tells a client that there is no room, and closes. */
+  readonly prepare?: (server: Server, refuse: (socket: Socket) => void) => void;
   readonly certificate: ServerCertificate;
   readonly allowPlaintextLogin: boolean;
   readonly login: ReceptionPorts['login'];

@@ -14,7 +14,7 @@ import { ConnectionLimiter, type ConnectionLimits } from '../../base/wire/connec
 import { type Listen, type ListenPlace, listenAt } from '../../base/wire/listen.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { ReadScheduler } from '../../base/wire/read-scheduler.ts';
-import { type PrepareServer, Refusals } from '../../base/wire/refusals.ts';
+import { Refusals } from '../../base/wire/refusals.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { CopyLanes } from '../../copy-api/client/copy-lanes.ts';
 import type { Logins } from '../../directory/login/authentication.ts';
@@ -41,7 +41,8 @@ export interface FrontOptions extends SharingOptions {
   readonly logger: Logger;
   /** Read for each new connection. */
   readonly limits: () => ConnectionLimits;
-  readonly prepare?: PrepareServer;
+  /** Called with each server before it listens. `refuse` tells a client that there is no room, and closes. */
+  readonly prepare?: (server: net.Server, refuse: (socket: net.Socket) => void) => void;
   readonly listen?: Listen;
 }
 
@@ -153,7 +154,8 @@ class ClientSet {
 
   /** `secureContext` is given if the client uses implicit TLS. */
   refuse(socket: net.Socket, secureContext: tls.SecureContext | undefined): void {
-    this.#refusals.refuse(socket, this.#options.protocol.farewell(TOO_MANY_CONNECTIONS), secureContext);
+    const startTls = secureContext && (() => new tls.TLSSocket(socket, { isServer: true, secureContext }));
+    this.#refusals.refuse(socket, this.#options.protocol.farewell(TOO_MANY_CONNECTIONS), startTls);
   }
 
   #logRefusal(remoteAddress: string): void {

@@ -2,6 +2,9 @@
 import type { Server, Socket } from 'node:net';
 import type { Admission } from '../../base/wire/admission.ts';
 
+/** Adds steps to a server before it listens. `refuse` tells a client that there is no room, and closes the socket. */
+export type PrepareServer = (server: Server, refuse?: (socket: Socket) => void) => void;
+
 /** The server's current `connection` listeners get a socket only when `step` calls `handOver`. */
 export function interceptConnections(server: Server, step: (socket: Socket, handOver: () => void) => void): void {
   const listeners = server.listeners('connection') as ((socket: Socket) => void)[];

@@ -24,6 +24,6 @@ function setNice(processId: number, nice: number): void {
     setPriority(processId, nice);
     for (const { id } of tellsEffort ? threadsOf(processId) : []) setPriority(id, nice);
   } catch {
-    // The system forbids the change, or the process has ended already.
+    return; // the system forbids the change, or the process has ended already
   }
 }

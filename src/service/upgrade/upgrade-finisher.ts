@@ -15,7 +15,7 @@ import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { pendingConversions, setReady } from '../../cluster/register/upgrade.ts';
 
-/** The pauses grow, since a conversion may wait for weeks. The register shows when all is done, so no recheck is due. */
+/** The pauses grow, since a conversion may wait for weeks. Only the register shows that all is done. */
 const pauses = { afterChangeMs: 0, firstRetryMs: 1_000, longestRetryMs: 30_000, recheckMs: Number.POSITIVE_INFINITY };
 
 export interface UpgradeFinisherOptions {

@@ -5,6 +5,7 @@
  */
 
 import type net from 'node:net';
+import { TLSSocket } from 'node:tls';
 import {
   SMTPServer,
   type SMTPServerAddress,
@@ -129,11 +130,8 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   /** For a connection that the library must not get, because the process has no room for it. */
   refuseConnection(socket: net.Socket): void {
     const { code, text } = replies.tooManyConnections;
-    this.#refusals.refuse(
-      socket,
-      `${code} ${text}\r\n`,
-      this.#ports.implicitTls ? this.secureContext.get('*') : undefined,
-    );
+    const startTls = () => new TLSSocket(socket, { isServer: true, secureContext: this.secureContext.get('*') });
+    this.#refusals.refuse(socket, `${code} ${text}\r\n`, this.#ports.implicitTls ? startTls : undefined);
   }
 
   override connect(...[socket, socketOptions]: Parameters<SMTPServer['connect']>): void {

@@ -6,7 +6,7 @@
 
 import type { Socket } from 'node:net';
 import type { Network } from '../../../base/wire/network.ts';
-import type { PrepareServer } from '../../../base/wire/refusals.ts';
+import type { PrepareServer } from '../../../platform/network/intercept-connections.ts';
 import { addressOf, type ConnectionKey, keyOf } from './connection-list.ts';
 import { resetLimits } from './limits.ts';
 import type { Receipt } from './report-method.ts';
