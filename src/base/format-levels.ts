@@ -35,4 +35,7 @@ export const neededLevel = {
   // A copy checks the web session inside a JMAP call, and reports whether sharing has changed. Below: a front end asks
   // a copy of the last release for the session before each call, and for the user's accounts every 30 s.
   jmapChecks: 10,
+  // A [witness log](docs/operations/witness-log.md) whose key changes with the cluster's. Below: while a log is in use,
+  // `Update-ClusterCredentials` stops before it replaces the shared keys.
+  witnessLogKeys: 10,
 };

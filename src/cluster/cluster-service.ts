@@ -169,6 +169,10 @@ export class ClusterService implements CopyRequests {
     for (const loop of this.#loops) loop.trigger();
   }
 
+  ping(): Promise<void> {
+    return Promise.resolve();
+  }
+
   /**
    * Adds a copy on this host. The caller holds the lock on the copy's data folder, so no earlier process of the copy is
    * alive outside `control` (C5 relies on that). Here and below, `copy` defaults to the host's first copy.

@@ -47,6 +47,8 @@ export interface CopyView {
   readonly fork?: ForkFinding | undefined;
   /** Of an active copy: why its witness log is not being written, although it should be. */
   readonly witnessFault?: string;
+  /** With `witnessFault`: when it tries the keeper again, on its wall clock. */
+  readonly witnessAttemptMs?: number;
   /** Set by the host while the copy makes no progress; other fields may be stale. `isHung`: it counts as failed. */
   readonly stall?: { readonly reason: string; readonly isHung: boolean };
   /** The hosts whose front ends are connected to it. Absent: not reported. */
@@ -219,4 +221,6 @@ export interface CopyRequests {
   giveUpLease(storageGroup: string, epoch: number, reason: string): Promise<RequestResult>;
   /** Requests a renewal now, because the copy cannot respond until it has one. */
   nudge(): void;
+  /** Does nothing. A slow response shows that the service has stalled. */
+  ping(): Promise<void>;
 }

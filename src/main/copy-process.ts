@@ -18,7 +18,7 @@ import { JmapService } from '../jmap/jmap-service.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import { openSetting } from '../platform/config/sealed-setting.ts';
-import { readSecretsKeys } from '../platform/config/secrets-key.ts';
+import { secretsKeysReader } from '../platform/config/secrets-key.ts';
 import { CopyFolder } from '../platform/disk/copy-folder.ts';
 import { markShared } from '../platform/disk/database/database-location.ts';
 import { tempFilesIn } from '../platform/disk/temp-file.ts';
@@ -75,7 +75,7 @@ export async function runCopy(args: CopyArguments): Promise<void> {
     ...(args.standby === undefined ? {} : { standby: args.standby }),
     storage: folder,
     archive: notedArchive(args.dataFolder, root),
-    secretsKeys: () => readSecretsKeys(args.dataFolder),
+    secretsKeys: secretsKeysReader(args.dataFolder),
     quotaWarningPeriodMs: quotaWarningPeriod(args.dataFolder),
     isJmapEnabled: jmapSwitch(args.dataFolder),
     requests: link,

@@ -36,7 +36,7 @@ export interface CopyOptions {
   readonly archive?: () => ArchiveSetup | undefined;
   /** The time between two quota warnings to one mailbox. Returns undefined while they are off. */
   readonly quotaWarningPeriodMs?: () => number | undefined;
-  /** The keys from which those of witness logs derive, the current one first. */
+  /** The keys from which those of witness logs derive, the current one first. It is called for every entry. */
   readonly secretsKeys?: () => readonly Uint8Array[];
   readonly storage: CopyStorage;
   readonly network: Network;

@@ -12,7 +12,7 @@ export interface CopySituation {
   readonly follower: Pick<Follower, 'state' | 'applyFailure' | 'hold' | 'sourceMayLive'> | undefined;
   /** Why the copy cannot be opened. */
   readonly failure: string | null;
-  readonly witnessFault?: string | undefined;
+  readonly witness?: { readonly fault: string | undefined; readonly nextAttemptMs: number | undefined } | undefined;
   readonly isSuspended: boolean;
   readonly isSeeding: boolean;
   readonly isDatabaseDamaged: boolean;
@@ -27,7 +27,7 @@ export function viewOf(situation: CopySituation): CopyView {
   const progress = follower?.progress ?? null;
   const isPassive = state === 'passive';
   const { generation, epochSeen, endLsn, durableLsn } = files;
-  const { autoReseed } = situation;
+  const { autoReseed, witness } = situation;
   const followerFailure = autoReseed === undefined ? (follower?.failure ?? null) : autoReseed.failure;
   const failedMessage = failure ?? applyFailure ?? (isPassive ? (files.epochs.failure ?? followerFailure) : null);
   const hold = isPassive ? (situation.follower?.hold ?? null) : null;
@@ -41,7 +41,8 @@ export function viewOf(situation: CopySituation): CopyView {
     logEpoch: epochOf(files.endLsn),
     verifiedEpoch: history.verifiedEpoch,
     ...(history.fork && { fork: history.fork }),
-    ...(situation.witnessFault !== undefined && { witnessFault: situation.witnessFault }),
+    ...(witness?.fault !== undefined && { witnessFault: witness.fault }),
+    ...(witness?.nextAttemptMs !== undefined && { witnessAttemptMs: witness.nextAttemptMs }),
     generation,
     copyQueueLength: isPassive && progress !== null ? Math.max(0, progress.generation - generation) : 0,
     replayQueueLength: isPassive ? Math.max(0, generation - files.appliedGeneration) : 0,

@@ -210,7 +210,7 @@ export class Copy implements CopyControl {
       history: this.history,
       follower: this.#follower,
       failure: this.#failure,
-      witnessFault: this.#active?.witness.fault,
+      witness: this.#active?.witness,
       isSuspended: this.isSuspended,
       isSeeding: this.#isSeeding,
       isDatabaseDamaged: this.#selfRepair.databaseDamage !== undefined,

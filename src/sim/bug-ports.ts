@@ -5,6 +5,7 @@ import type { Watchdog } from '../base/watchdog.ts';
 import type { Network } from '../base/wire/network.ts';
 import type { AddressPort } from '../cluster/addresses/address-manager.ts';
 import type { CopyControl, CopyRequests } from '../cluster/copy-control.ts';
+import type { KeyRing } from '../cluster/credentials/earlier-keys.ts';
 import type { Etcd } from '../cluster/etcd/etcd.ts';
 import type { RegisterMemory } from '../cluster/etcd/register-memory.ts';
 import type { Announcements } from '../cluster/heartbeat/announcements.ts';
@@ -41,6 +42,9 @@ export interface BugPorts {
   /** The disk of the hub's machine. */
   readonly hubDisk?: Partial<DiskTraits>;
   readonly keeper?: KeeperPorts;
+  /** The keys as a copy reads them, and what a host stores when it switches to a new one. */
+  readonly wrapSecretsKeys?: (read: () => readonly Buffer[]) => () => readonly Buffer[];
+  readonly wrapKeyRing?: (ring: KeyRing) => KeyRing;
   readonly hubLimits?: Partial<QueueLimits>;
   /** The other hubs that the hub of a front end knows. */
   readonly wrapOtherHubs?: (hosts: readonly string[]) => readonly string[];

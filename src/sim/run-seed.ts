@@ -34,7 +34,7 @@ import {
 } from './faults/nemesis.ts';
 import { withAbsence } from './faults/plan-absence.ts';
 import { drawsArchive, planArchive, planArchiveFaults } from './faults/plan-archive.ts';
-import { drawsKeeper, planKeeperFaults } from './faults/plan-keeper.ts';
+import { drawsKeeper, planKeeperFaults, planNewKeys } from './faults/plan-keeper.ts';
 import { planRecovery, planRollback } from './faults/plan-recovery.ts';
 import { drawRegister, planEtcd } from './faults/plan-register.ts';
 import { type LifePlan, planLife, scaledPace, scaledTiming } from './faults/plan-timeline.ts';
@@ -198,8 +198,9 @@ function planKeeper(
 
 /** Where clients come through front ends, a checker expects service that these faults would interrupt. */
 function withFaultsOfKeeper(plan: NemesisPlan, cluster: SimulatedCluster): NemesisPlan {
-  const hasFaults = cluster.keeper !== undefined && !cluster.mustKeepTwoMachines && cluster.frontEnds === undefined;
-  return hasFaults ? withFaults(plan, planKeeperFaults(cluster, plan.durationMs)) : plan;
+  if (cluster.keeper === undefined || cluster.frontEnds !== undefined) return plan;
+  const ofKeeper = cluster.mustKeepTwoMachines ? [] : planKeeperFaults(cluster, plan.durationMs);
+  return withFaults(plan, [...ofKeeper, ...planNewKeys(cluster.seed, plan.durationMs)]);
 }
 
 /** Adds the faults of the archive and of etcd, if the cluster has them. */

@@ -21,6 +21,7 @@ import { FrontEnds, serverAddresses } from './front-ends/front-ends.ts';
 import { CopyHome } from './host/copy-home.ts';
 import { SimulatedHost } from './host/simulated-host.ts';
 import { SimulatedKeeper } from './keeper/simulated-keeper.ts';
+import { SimulatedKeys } from './keeper/simulated-keys.ts';
 import { SimulatedArchive } from './machine/simulated-archive.ts';
 import { SimulatedDisk } from './machine/simulated-disk.ts';
 import { SimulatedNetwork } from './machine/simulated-network.ts';
@@ -52,6 +53,7 @@ export class SimulatedCluster {
   readonly power: PowerSwitch;
   readonly archive: SimulatedArchive | undefined;
   readonly keeper: SimulatedKeeper | undefined;
+  readonly keys: SimulatedKeys;
   readonly history = new History();
   readonly hosts: readonly SimulatedHost[];
   readonly hub: SimulatedHub;
@@ -94,6 +96,7 @@ export class SimulatedCluster {
     this.story = new Story(this.time);
     this.power = new PowerSwitch(this.time, options.sharedStorage?.fence);
     this.archive = options.archive && new SimulatedArchive(this.time, seed, options.archive);
+    this.keys = new SimulatedKeys(options.ports?.wrapKeyRing);
     this.keeper = options.keeper && this.#makeKeeper();
     this.#quorum = new SimulatedQuorum(options, nodes, {
       time: this.time,
@@ -141,6 +144,7 @@ export class SimulatedCluster {
       logBounds: options.logBounds,
       archive: this.archive,
       witnesses: this.keeper === undefined ? [] : [this.keeper.name],
+      keys: this.keys,
       identity: IDENTITY,
       votes: this.votes,
       copies: [...nodes, ...locals],
@@ -174,7 +178,8 @@ export class SimulatedCluster {
     const { seed, time, network, story, timing } = this;
     const named = (): readonly string[] => namedWitnessLogs(present(this.register.chosen(), 'The cluster is formed'));
     const ports = this.#options.ports?.keeper;
-    return new SimulatedKeeper({ name: SHARE, seed, time, network, story, graceMs: timing.graceMs, ports, named });
+    const common = { name: SHARE, seed, time, network, story, graceMs: timing.graceMs };
+    return new SimulatedKeeper({ ...common, ports, named, allKeys: () => this.keys.all });
   }
 
   #sharedHome(): CopyHome {

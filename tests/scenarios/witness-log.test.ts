@@ -2,42 +2,15 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HOUR_MS } from '../../src/base/units.ts';
-import { countingLog } from '../../src/cluster/register/failover/witness-log.ts';
 import { setKeepsWitnessLogs } from '../../src/cluster/register/failover/witness-log-changes.ts';
 import { allCheckers } from '../../src/sim/checkers/all.ts';
 import { backupOf, restoreCopy } from '../../src/sim/faults/recovery-faults.ts';
 import { snapshotMachine } from '../../src/sim/faults/rollback-faults.ts';
 import { snapshotVote } from '../../src/sim/faults/vote-faults.ts';
 import { KEEPER_FOLDER } from '../../src/sim/keeper/durable-ranges.ts';
-import { type Stage, scenario } from '../../src/sim/scenario.ts';
+import { scenario } from '../../src/sim/scenario.ts';
 import { oneMachine, secondDisk } from '../../src/sim/seed-profile.ts';
-
-const healthy = { keeper: 'healthy' } as const;
-const failing = { keeper: 'fails' } as const;
-
-function logOf({ cluster }: Stage) {
-  return cluster.group && countingLog(cluster.group);
-}
-
-function keeperOf({ cluster }: Stage) {
-  assert(cluster.keeper !== undefined);
-  return cluster.keeper;
-}
-
-/** The passive node loses power, and the active one acknowledges five more messages. */
-async function degrade(stage: Stage) {
-  const { active, passive } = stage;
-  await stage.deliver(2);
-  passive.losePower();
-  await stage.deliver(5);
-  assert(logOf(stage) !== undefined, 'the witness log counts');
-  return { a: active, b: passive, keeper: keeperOf(stage) };
-}
-
-async function assertMessages(stage: Stage, count: number): Promise<void> {
-  assert.equal((await stage.look()).messages.length, count);
-}
+import { assertMessages, degrade, failing, healthy, type keeperOf, logOf } from '../support/witness-stage.ts';
 
 test('guarantee: A returning node takes over without loss: one node is off, and the other is then destroyed', async () => {
   await scenario(async (stage) => {
@@ -269,26 +242,6 @@ test('case 33: the log slows the lease renewals: it stops counting, and mail is 
     stage.cluster.shareDisk.slowMs = 0;
     await stage.deliver(1);
     await stage.becomes('the log counts again', () => logOf(stage) !== undefined, 10_000);
-  }, failing);
-});
-
-test('case 33: steps of the clock delay a renewal: the log stops counting, and soon counts again', async () => {
-  await scenario(async (stage) => {
-    const { a, b } = await degrade(stage);
-    const before = logOf(stage);
-    stage.startLoad();
-    // Each step makes the owner wait for the silent vote again (V1, V2).
-    for (const byMs of [HOUR_MS, -HOUR_MS, HOUR_MS, -HOUR_MS]) {
-      a.clock.jumpWall(byMs);
-      await stage.sleep(400);
-    }
-    const countsAgain = () => ![undefined, before?.claim].includes(logOf(stage)?.claim);
-    await stage.becomes('the log counts under a new claim', countsAgain, 3_000);
-    assert.equal(logOf(stage)?.id, before?.id);
-    a.loseCopyDisk();
-    b.start();
-    await stage.servesOn(b, 5_000);
-    assert.equal(stage.cluster.group?.lossy, undefined);
   }, failing);
 });
 

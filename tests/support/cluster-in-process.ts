@@ -50,6 +50,7 @@ const requests: CopyRequests = {
   publishHint: granted,
   giveUpLease: granted,
   nudge: () => undefined,
+  ping: async () => undefined,
 };
 const unused = (): Promise<never> => Promise.reject(new Error('This cluster has no passwords and no search thread'));
 

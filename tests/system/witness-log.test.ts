@@ -1,15 +1,21 @@
-/** The witness log on real processes: the two nodes fail in turn, and are never up together. */
+/** The witness log on real processes: the two nodes fail in turn, and the credentials are replaced. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
+import { isProblem } from '../../src/base/problem.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import { MIB } from '../../src/base/units.ts';
+import { readSecretsKeys } from '../../src/platform/config/secrets-key.ts';
+import { EntrySealer } from '../../src/replication/witness/entries.ts';
+import { isLogId } from '../../src/replication/witness/keeper-protocol.ts';
+import { entriesIn, type SealedEntry } from '../../src/sim/keeper/durable-ranges.ts';
 import { Demo, HUB, otherNode, type Row } from '../support/demo.ts';
 import { sha256Of } from '../support/history.ts';
 import { makeMessage } from '../support/make-message.ts';
 import { signIn } from '../support/numbered-mail.ts';
+import { runHoldfast } from '../support/program.ts';
 import { readMailbox } from '../support/read-mail.ts';
 import { processOf } from '../support/role-processes.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
@@ -147,4 +153,62 @@ test('witness log: the nodes fail in turn, five times: each serves everything th
   assert.deepEqual([group?.['OnTwoMachines'], group?.['WitnessLog']], [true, 'Ready']);
   const [loss] = await demo.cmdlet('Get-LossReport');
   assert.equal(loss?.['Report'], 'No failover with possible data loss is on record');
+});
+
+/** For each entry on the keeper's disk: whether `keys` open it. */
+function tryKeys(keys: readonly Buffer[]): Promise<ReadonlyMap<string, boolean>> {
+  const root = join(demo.hostFolder(HUB), 'witness-logs');
+  const opens = (id: string, { number, sealed }: SealedEntry): boolean => {
+    try {
+      new EntrySealer(id, () => keys, random).open(number, sealed);
+      return true;
+    } catch (error) {
+      if (!isProblem(error, 'WitnessLogKey')) throw error;
+      return false;
+    }
+  };
+  const tryLog = (id: string) =>
+    readdirSync(join(root, id))
+      .filter((name) => name.endsWith('.log'))
+      .flatMap((name) => entriesIn(readFileSync(join(root, id, name))))
+      .map((entry) => [`${id}/${entry.number}`, opens(id, entry)] as const);
+  // The keeper may be deleting an earlier log.
+  return waitFor('the logs are read', async () => new Map(readdirSync(root).filter(isLogId).flatMap(tryLog)));
+}
+
+test('witness log: the credentials are replaced twice: old keys open no new mail, and the absent node takes over', async () => {
+  const active = await demo.waitUntilHealthy();
+  const absent = otherNode(active);
+  const replace = () => runHoldfast(['Update-ClusterCredentials', '--data', demo.folder]);
+  const [{ Identity } = {}] = await demo.cmdlet('Get-StorageGroup');
+  // The command needs every host, so at first only the node's copy is absent.
+  await demo.cmdlet('Suspend-StorageGroupCopy', { Identity });
+  await deliver(SMALL_BYTES);
+  for (let count = 0; count < 2; count++) {
+    await untilLogCounts();
+    const stolen = readSecretsKeys(demo.hostFolder(active));
+    const { code, stderr } = await replace();
+    assert.equal(code, 0, stderr);
+    // An entry that was sealed before the switch has arrived once a later change is committed.
+    await flag(0, `replaced${count}`);
+    await untilLogCounts();
+    const before = await tryKeys(stolen);
+    assert.ok([...before.values()].includes(true));
+    await deliver(SMALL_BYTES);
+    await untilLogCounts();
+    const added = [...(await tryKeys(stolen))].filter(([entry]) => !before.has(entry));
+    assert.deepEqual([...new Set(added.map(([, isOpened]) => isOpened))], [false]);
+  }
+  await demo.kill(absent);
+  await demo.cmdlet('Resume-StorageGroupCopy', { Identity });
+  assert.match((await replace()).stderr, /does not answer, and is still a member/);
+  await deliver(SMALL_BYTES);
+  await untilLogCounts();
+  await demo.kill(active);
+  await demo.startHost(absent);
+  assert.equal(await demo.waitForActive(), absent);
+  assert.deepEqual(
+    (await inbox()).map(({ sha256 }) => sha256),
+    sent.map(({ sha256 }) => sha256),
+  );
 });

@@ -65,7 +65,8 @@ test('protection: the log is needed and does not count: an issue of its own, als
   const cluster = degraded({ counts: false });
   assert.deepEqual((await status(cluster)).slice(0, 2), [false, 'Filling']);
   assert.deepEqual(await titles(cluster), [`${SECOND} does not answer`, STOPPED]);
-  cluster.changeView(FIRST, { witnessFault: `it lacks what ${SECOND} misses` });
+  cluster.changeView(FIRST, { witnessFault: `it lacks what ${SECOND} misses`, witnessAttemptMs: 60_000 });
+  assert.equal((await rows(cluster, 'Get-StorageGroup'))[0]?.['WitnessLogNextAttempt'], '1970-01-01T00:01:00.000Z');
   cluster.described = { ...cluster.described, maintenance: { [SECOND]: { sinceMs: 1, comment: '', served: [] } } };
   assert.deepEqual((await status(cluster)).slice(0, 2), [false, 'Stopped']);
   assert.match(String((await failed(cluster))['WitnessLog']), /on one machine only, because .*: it lacks what/);

@@ -3,26 +3,25 @@
  * mail have the file, so a pure witness's disk opens neither.
  */
 import { createHmac, randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import * as v from 'valibot';
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import { isMissing, messageOf, Problem } from '../../base/problem.ts';
+import { type KeyRing, MAX_OTHER_KEYS } from '../../cluster/credentials/earlier-keys.ts';
 import { replaceFile, replaceFileOnPool } from '../disk/synced-files.ts';
 import { hostFiles } from './cluster-files.ts';
 
+export type { KeyRing };
+
 const KEY_BYTES = 32;
-const MAX_OTHER_KEYS = 8;
 const KEY_ID_CHARACTERS = 32;
 
 export const hexKey = v.pipe(v.string(), v.hexadecimal(), v.length(2 * KEY_BYTES));
 
-/** `current` seals. `others` only open: earlier keys, and a new one that has not reached every host yet. */
 export const keyRingSchema = v.object({
   current: v.nullable(hexKey),
   others: v.pipe(v.array(hexKey), v.maxLength(MAX_OTHER_KEYS + 1), v.readonly()),
 });
-
-export type KeyRing = v.InferOutput<typeof keyRingSchema>;
 
 export function holdsSecretsKey({ roles }: { readonly roles: readonly string[] }): boolean {
   return roles.some((role) => role === 'mailbox' || role === 'hub' || role === 'access');
@@ -68,6 +67,26 @@ export function readSecretsKeys(dataFolder: string): readonly Buffer[] {
   const ring = readKeyRing(hostFiles.secretsKey(dataFolder));
   if (ring === undefined || ring.current === null) return [];
   return keysIn(ring).map((key) => Buffer.from(key, 'hex'));
+}
+
+/** `readSecretsKeys` for frequent calls. It returns the same list until the file is replaced. */
+export function secretsKeysReader(dataFolder: string): () => readonly Buffer[] {
+  let last: { readonly stamp: string; readonly keys: readonly Buffer[] } | undefined;
+  return () => {
+    const stamp = stampOf(hostFiles.secretsKey(dataFolder));
+    if (last?.stamp !== stamp) last = { stamp, keys: readSecretsKeys(dataFolder) };
+    return last.keys;
+  };
+}
+
+function stampOf(path: string): string {
+  try {
+    const { ino, ctimeMs } = statSync(path);
+    return `${ino} ${ctimeMs}`;
+  } catch (error) {
+    // The read that follows reports it.
+    return messageOf(error);
+  }
 }
 
 /** Undefined if there is no such file. Problem('KeyUnreadable') */

@@ -163,6 +163,7 @@ export class RemoteCopy implements CopyControl {
         requestGrow: (...args) => requests.requestGrow(...args),
         publishHint: (...args) => requests.publishHint(...args),
         giveUpLease: (...args) => requests.giveUpLease(...args),
+        ping: () => requests.ping(),
       }),
       notices: noticesFor<Notices>({
         nudge: () => requests.nudge(),
@@ -323,6 +324,7 @@ export class ServiceLink implements CopyRequests {
   readonly requestWitnessLog = this.#service.question('requestWitnessLog', REQUEST_MS);
   readonly requestGrow = this.#service.question('requestGrow', REQUEST_MS);
   readonly giveUpLease = this.#service.question('giveUpLease', REQUEST_MS);
+  readonly ping = this.#service.question('ping', REQUEST_MS);
   readonly nudge = this.#service.notice('nudge');
 
   constructor(options: ServiceLinkOptions) {

@@ -8,7 +8,7 @@
 import { Mutex } from '../../base/async/mutex.ts';
 import { Signal } from '../../base/async/signal.ts';
 import { sleep } from '../../base/clock.ts';
-import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
+import { ignoreProblem, isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
 import type { RequestResult, WitnessTerms } from '../../cluster/copy-control.ts';
 import {
   decideWitnessStep,
@@ -16,7 +16,7 @@ import {
   type WitnessState,
   type WitnessStep,
 } from '../../cluster/decisions/witness-log.ts';
-import type { LeaseHolder } from '../../cluster/lease.ts';
+import { type LeaseHolder, readClock } from '../../cluster/lease.ts';
 import { type CountingLog, isOnOneMachine, isSameLog } from '../../cluster/register/failover/witness-log.ts';
 import type { WitnessLog } from '../../cluster/register/register-document.ts';
 import type { CopyOptions } from '../copy-options.ts';
@@ -25,8 +25,10 @@ import { POLL_INTERVAL_MS } from '../maintenance/adaptive-poller.ts';
 import { witnessLimits } from '../witness/limits.ts';
 import { LogWriter, newLog, type RecentLog, type WriterOptions } from '../witness/log-writer.ts';
 import { isLogLost } from '../witness/remote-log.ts';
+import { type PauseCause, RetryPauses } from '../witness/retry-pauses.ts';
 import { onFirstKeeper, startOfNewLog } from '../witness/takeover.ts';
 import type { CommitPoint, ReplicationMode } from './commit-point.ts';
+import { OwnStalls } from './own-stalls.ts';
 
 export interface WitnessMembershipOptions
   extends Omit<WriterOptions, 'timeoutMs'>,
@@ -47,6 +49,7 @@ export interface WitnessMembershipOptions
   readonly onChanged: () => void;
 }
 
+type WaitingCommit = { readonly lsn: number; readonly sinceMs: number };
 type Failure = Extract<WitnessFacts['writer'], 'interrupted' | 'full' | 'lost'>;
 
 const LATE_RENEWALS = 'a lease renewal was late while it was written';
@@ -55,6 +58,8 @@ const LATE_COMMITS = 'the keeper has not confirmed a change in time';
 export class WitnessMembership {
   /** Why the log is not being written. */
   fault: string | undefined;
+  /** While there is a fault: when the keeper is tried again, on the wall clock. */
+  nextAttemptMs: number | undefined;
   readonly #options: WitnessMembershipOptions;
   readonly #steps = new Mutex();
   /** Wakes the send loop. It is replaced for each writer. */
@@ -73,7 +78,8 @@ export class WitnessMembership {
   /** The earliest times at which to retry the keeper and the register. */
   #retryAtMs = 0;
   #askAtMs = 0;
-  #failures = 0;
+  #pauses = new RetryPauses();
+  readonly #stalls = new OwnStalls();
 
   constructor(options: WitnessMembershipOptions) {
     this.#options = options;
@@ -131,19 +137,19 @@ export class WitnessMembership {
   }
 
   /** `oldest` is the commit that has waited longest. */
-  consider(oldest: { readonly lsn: number; readonly sinceMs: number } | undefined, nowMs: number): void {
+  consider(oldest: WaitingCommit | undefined, nowMs: number): void {
+    const { clock, log, hasPartner, onFatal } = this.#options;
+    const laggingLsn = (this.#writer?.end.lastLsn ?? 0) > log.durableLsn ? log.durableLsn : undefined;
+    this.#stalls.polled({ now: readClock(clock), stallMs: this.#stallMs, waitingSinceMs: oldest?.sinceMs, laggingLsn });
     if (this.#pendingSteps > 0) return;
-    if (this.#state === 'off' && !this.#isWanted && (!this.#hasKeeper || this.#options.hasPartner()))
-      [this.fault, this.#lastLog, this.#failures, this.#retryAtMs] = [undefined, undefined, 0, 0];
+    if (this.#state === 'off' && !this.#isWanted && (!this.#hasKeeper || hasPartner())) this.#forgetFaults();
+    this.#checkKeys();
     const facts = this.#facts(oldest, nowMs);
     const step = decideWitnessStep(facts);
     if (step === 'wait' || nowMs < this.#askAtMs) return;
     const isSlow = this.#failure === undefined && (facts.slowsRenewals || facts.isCommitLate);
-    if (isSlow && this.#writer !== undefined && (step === 'stop' || step === 'abandon')) {
-      const why = facts.slowsRenewals ? LATE_RENEWALS : LATE_COMMITS;
-      this.#noteFault(`The witness log was stopped, because ${why}`, witnessLimits.longestSlowPauseTimeouts);
-    }
-    this.#run(() => this.#take(step)).catch(this.#options.onFatal);
+    const isLeft = isSlow && this.#writer !== undefined && (step === 'stop' || step === 'abandon');
+    this.#run(() => (isLeft ? this.#leaveSlowKeeper(step, facts) : this.#take(step))).catch(onFatal);
   }
 
   /**
@@ -173,16 +179,21 @@ export class WitnessMembership {
     return this.#writer !== undefined && isSameLog(this.#terms?.log, this.#writer.log);
   }
 
+  get #stallMs(): number {
+    return witnessLimits.stallShare * (this.#terms?.lateRenewalMs ?? Number.POSITIVE_INFINITY);
+  }
+
   get #mayRetry(): boolean {
     return this.#options.clock.monotonicMs() >= this.#retryAtMs;
   }
 
-  #facts(oldest: { readonly lsn: number; readonly sinceMs: number } | undefined, nowMs: number): WitnessFacts {
+  #facts(oldest: WaitingCommit | undefined, nowMs: number): WitnessFacts {
     const { mode, commit, lease } = this.#options;
     const { timeoutMs = 0, lateRenewalMs = Number.POSITIVE_INFINITY } = this.#terms ?? {};
     const writer = this.#writer;
     const isAwaited = this.#state !== 'off' && oldest !== undefined && oldest.lsn > commit.keeperLsn;
-    const waitedMs = isAwaited ? nowMs - oldest.sinceMs : 0;
+    const waitedMs = isAwaited ? nowMs - Math.max(oldest.sinceMs, this.#stalls.excusedMs) : 0;
+    const renewalAgeMs = nowMs - Math.max(lease.sentMs, this.#stalls.endedMs);
     const isStalled = Math.min(waitedMs, nowMs - this.#confirmedMs) >= timeoutMs;
     // The service reports the register and responds to a request separately, so the report may be a moment late.
     const isFresh = nowMs - this.#countedMs < replicationLimits.membershipRetryMs;
@@ -194,7 +205,7 @@ export class WitnessMembership {
       writer: writer === undefined ? 'none' : (this.#failure ?? (writer.isCaughtUp ? 'caught-up' : 'filling')),
       holdsAll: commit.keeperLsn >= commit.committed,
       isCommitLate: isAwaited && (isStalled || waitedMs >= witnessLimits.commitTimeouts * timeoutMs),
-      slowsRenewals: this.#failure === undefined && this.#sentMs > lease.sentMs && nowMs - lease.sentMs > lateRenewalMs,
+      slowsRenewals: this.#failure === undefined && this.#sentMs > lease.sentMs && renewalAgeMs > lateRenewalMs,
       mayRetry: this.#mayRetry,
     };
   }
@@ -207,6 +218,27 @@ export class WitnessMembership {
       this.#pendingSteps--;
       this.#options.onChanged();
     }
+  }
+
+  /** K8: an idle log must not keep counting either, once this host has dropped one of its keys. */
+  #checkKeys(): void {
+    try {
+      if (this.#failure === undefined) this.#writer?.remote.checkKeys();
+    } catch (error) {
+      this.#failed(error);
+    }
+  }
+
+  /** Takes a step that gives the writer up, unless a stall of the service has delayed the renewal. */
+  async #leaveSlowKeeper(step: WitnessStep, { slowsRenewals }: WitnessFacts): Promise<void> {
+    const { clock, requests } = this.#options;
+    if (slowsRenewals) {
+      const askedMs = clock.monotonicMs();
+      await requests.ping().catch(ignoreProblem);
+      if (clock.monotonicMs() - askedMs > this.#stallMs) return this.#stalls.ended(clock.monotonicMs());
+    }
+    this.#noteFault(`The witness log was stopped, because ${slowsRenewals ? LATE_RENEWALS : LATE_COMMITS}`, 'slow');
+    await this.#take(step);
   }
 
   async #take(step: WitnessStep): Promise<void> {
@@ -330,7 +362,7 @@ export class WitnessMembership {
 
   #use(writer: LogWriter): void {
     const { lease, clock, requests } = this.#options;
-    [this.#writer, this.#failure, this.fault] = [writer, undefined, undefined];
+    [this.#writer, this.#failure, this.fault, this.nextAttemptMs] = [writer, undefined, undefined, undefined];
     this.#lastLog = writer.remote.log;
     this.#appended = new Signal();
     writer.remote.onClose = (reason) => {
@@ -371,19 +403,23 @@ export class WitnessMembership {
     const failure = isLogLost(error) ? 'lost' : error.code === 'WitnessLogFull' ? 'full' : 'interrupted';
     if (this.#writer !== undefined) this.#failure = failure;
     this.#writer?.remote.close();
-    this.#noteFault(error.message, witnessLimits.longestPauseTimeouts);
+    this.#noteFault(error.message, 'failed');
   }
 
-  #noteFault(fault: string, longestTimeouts: number): void {
+  #noteFault(fault: string, cause: PauseCause): void {
     const { clock, logger, onChanged } = this.#options;
     const nowMs = clock.monotonicMs();
     if (this.fault === undefined) logger.warn({ reason: fault }, 'the witness log cannot be written');
-    const wasSteady = this.fault === undefined && this.counts && nowMs - this.#countedMs >= witnessLimits.steadyMs;
-    if (wasSteady) this.#failures = 0;
-    this.fault = fault;
-    const timeouts = Math.min(witnessLimits.firstPauseTimeouts * 2 ** this.#failures++, longestTimeouts);
-    this.#retryAtMs = nowMs + timeouts * (this.#terms?.timeoutMs ?? 0);
+    const isSteady = this.fault === undefined && this.counts;
+    const steadyMs = isSteady ? Math.max(0, nowMs - Math.max(this.#countedMs, this.#retryAtMs)) : 0;
+    const pauseMs = Math.round(this.#pauses.next(cause, steadyMs) * (this.#terms?.timeoutMs ?? 0));
+    [this.fault, this.nextAttemptMs, this.#retryAtMs] = [fault, clock.wallMs() + pauseMs, nowMs + pauseMs];
     onChanged();
+  }
+
+  #forgetFaults(): void {
+    [this.fault, this.nextAttemptMs, this.#lastLog, this.#retryAtMs] = [undefined, undefined, undefined, 0];
+    this.#pauses = new RetryPauses();
   }
 
   #dropWriter(): void {

@@ -19,7 +19,7 @@ const ENTRY: Entry = {
 };
 
 function sealer(keys: readonly Buffer[], id = ID): EntrySealer {
-  return new EntrySealer(id, keys, new SeededRandom(1));
+  return new EntrySealer(id, () => keys, new SeededRandom(1));
 }
 
 test('witness entries: another host with the key: opens the same entry', () => {
@@ -45,11 +45,24 @@ test('witness entries: a new log: is sealed with the current key', () => {
   assert.deepEqual(sealer([NEW_KEY]).open(0, sealer([NEW_KEY, OLD_KEY]).seal(0, ENTRY)), ENTRY);
 });
 
-test('witness entries: a log under an older key: opens, and keeps that key for a node that lacks the new one', () => {
-  const absent = sealer([OLD_KEY]);
-  const writer = sealer([NEW_KEY, OLD_KEY]);
-  assert.deepEqual(writer.open(0, absent.seal(0, ENTRY)), ENTRY);
-  assert.deepEqual(absent.open(1, writer.seal(1, ENTRY)), ENTRY);
+test('witness entries: the key changes during a log: the next entry has the new key, and earlier ones still open', () => {
+  let keys = [OLD_KEY, NEW_KEY];
+  const writer = new EntrySealer(ID, () => keys, new SeededRandom(1));
+  const first = writer.seal(0, ENTRY);
+  keys = [NEW_KEY, OLD_KEY];
+  assert.deepEqual(writer.open(0, first), ENTRY);
+  assert.throws(() => sealer([OLD_KEY]).open(1, writer.seal(1, ENTRY)), { code: 'WitnessLogKey' });
+  assert.deepEqual(sealer([OLD_KEY, NEW_KEY]).open(1, writer.seal(1, ENTRY)), ENTRY);
+});
+
+test('witness entries: the host loses its keys: it seals as before, until it gets keys that do not open the log', () => {
+  let keys = [OLD_KEY];
+  const writer = new EntrySealer(ID, () => keys, new SeededRandom(1));
+  writer.seal(0, ENTRY);
+  keys = [];
+  assert.deepEqual(sealer([OLD_KEY]).open(1, writer.seal(1, ENTRY)), ENTRY);
+  keys = [NEW_KEY];
+  assert.throws(() => writer.seal(2, ENTRY), { code: 'WitnessLogKey' });
 });
 
 test('witness entries: moved to another number: is damage', () => {

@@ -35,11 +35,12 @@ export const witnessLimits = {
   leastBytesPerSecond: MIB,
   /** How often a successor fetches further entries because its claim was too late. */
   claimAttempts: 20,
-  /** The pause after a failure, in request timeouts. It doubles with each further one, up to the maximum. */
+  /** The pause after a fault, in request timeouts. It doubles with each further one of the same cause. */
   firstPauseTimeouts: 0.1,
-  longestPauseTimeouts: 1,
-  /** The maximum pause after the log has delayed commits or lease renewals, which each new attempt may do again. */
-  longestSlowPauseTimeouts: 15,
-  /** The pause is reset to its first value once the log has counted for this long. */
-  steadyMs: MINUTE_MS,
+  /** `slow`: the log has delayed commits or renewals. `failed`: any other fault, such as a full keeper. */
+  longestPauseTimeouts: { failed: 1, slow: 15 },
+  /** The pauses are halved for each such period in which the log counts. */
+  pauseHalfLifeMs: 10_000,
+  /** The delay from which the active copy's machine counts as stalled, as a share of the age of a late renewal. */
+  stallShare: 0.25,
 };

@@ -48,7 +48,7 @@ export class LogWriter {
   /** Claims a witness log that has stopped counting, so that the owner can write to it again (K3). */
   static claim(log: WitnessLog, options: WriterOptions): Promise<LogWriter> {
     return LogWriter.#open(log, options, async (remote) => {
-      const { end, roomBytes } = await remote.describe();
+      const { end, roomBytes } = await describeReadable(remote);
       await requireContained(options.log, end);
       if (roomBytes < witnessLimits.leastRoomBytes) throw fullKeeper('its logs have reached their limit');
       return remote.append(end.entries, { ...end, claim: newClaim(options), items: [] });
@@ -61,7 +61,7 @@ export class LogWriter {
    */
   static resume(log: CountingLog, leastEntries: number, options: WriterOptions): Promise<LogWriter> {
     return LogWriter.#open(log, options, async (remote) => {
-      const { end } = await remote.describe();
+      const { end } = await describeReadable(remote);
       if (end.entries < leastEntries)
         throw new Problem('WitnessLogDamaged', 'Cannot use the witness log: the keeper has lost its last entries');
       if (end.claim !== log.claim) throw claimedLog();
@@ -119,6 +119,12 @@ export class LogWriter {
     this.isCaughtUp = reachesEnd;
     return true;
   }
+}
+
+/** K8: a log must not count unless its start can still be opened, which may need an older key than its end. */
+async function describeReadable(remote: RemoteLog): ReturnType<RemoteLog['describe']> {
+  await remote.endAt(0);
+  return await remote.describe();
 }
 
 async function readItems(log: TransactionLog, afterLsn: number): Promise<readonly LogItem[]> {

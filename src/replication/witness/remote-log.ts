@@ -39,7 +39,7 @@ export class RemoteLog {
   static async open({ id, keeper }: WitnessLog, options: RemoteLogOptions): Promise<RemoteLog> {
     const { network, clock, random } = options;
     const timeoutMs = unscaledMs(clock, options.timeoutMs);
-    const sealer = new EntrySealer(id, options.secretsKeys?.() ?? [], random);
+    const sealer = new EntrySealer(id, options.secretsKeys ?? (() => []), random);
     const channel = await network.connect(keeperEndpoint(keeper), timeoutMs);
     const rpc = new Rpc(channel, { clock, peer: `the keeper on ${keeper}`, onClose: (why) => remote.onClose(why) });
     const remote = new RemoteLog({ id, keeper }, rpc, sealer, timeoutMs);
@@ -65,6 +65,11 @@ export class RemoteLog {
   async describe(): Promise<{ readonly end: LogEnd; readonly roomBytes: number }> {
     const { entries, roomBytes } = await call(this.#rpc, keeperMethods.describe, this.log.id, this.#timeoutMs);
     return { end: await this.endAt(entries - 1), roomBytes };
+  }
+
+  /** Problem('WitnessLogKey') if this host has dropped a key of the entries that this connection has handled. */
+  checkKeys(): void {
+    this.#sealer.checkKeys();
   }
 
   /** Where the log ends with this entry. */

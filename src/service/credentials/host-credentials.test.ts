@@ -7,10 +7,12 @@ import { after, test } from 'node:test';
 import { credentialMethods, type NewCredentials } from '../../admin/security/credential-methods.ts';
 import { introduceSecretsKeyMethod } from '../../admin/upgrade/secrets-key-method.ts';
 import { present } from '../../base/assert.ts';
+import { HIGHEST_LEVEL, PREVIOUS_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
 import type { Method } from '../../base/wire/method.ts';
+import { MAX_OTHER_KEYS } from '../../cluster/credentials/earlier-keys.ts';
 import { parseRegisterDocument } from '../../cluster/register/document-schema.ts';
 import { formCluster } from '../../cluster/register/failover/changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -22,7 +24,7 @@ import { type HostConfig, loadConfig } from '../../platform/config/config.ts';
 import { hostEntry } from '../../platform/config/config-lookups.ts';
 import { readHeartbeatRing } from '../../platform/config/heartbeat-keys.ts';
 import { openSetting, openWithKeys, sealAlertSetting, sealSetting } from '../../platform/config/sealed-setting.ts';
-import { keyId, keysIn, readSecretsKeys } from '../../platform/config/secrets-key.ts';
+import { keyId, keysIn, readSecretsKeys, secretsKeysReader } from '../../platform/config/secrets-key.ts';
 import { demoSpecification } from '../../tools/demo/specification.ts';
 import { administratorRequest, formClusterIn, sha256Of } from '../formation/form-cluster.ts';
 import { HostCredentials } from './host-credentials.ts';
@@ -319,4 +321,64 @@ test('replacement: every host has lost secrets.key: secrets can be set again aft
   const sealed = sealSetting(cluster.folder(NODE), 'again');
   assert.equal(openSetting(cluster.folder(HUB), sealed), 'again');
   assert.throws(() => openSetting(cluster.folder(WITNESS), sealed), { code: 'KeyMissing' });
+});
+
+/** A cluster whose only storage group has a witness log that counts. */
+function clusterWithLog(formatLevel: number): Cluster {
+  const cluster = new Cluster('new');
+  const [base, witnessLog] = [
+    { lsn: 1, holders: [OTHER_NODE] },
+    { id: 'log', keeper: WITNESS, claim: 'claim' },
+  ];
+  const settings = {
+    mounted: true,
+    circularLogging: false,
+    sharedStorage: false,
+    mode: 'sync',
+    suspended: {},
+  } as const;
+  const group = { epoch: 1, active: NODE, inSync: [NODE], copies: [NODE, OTHER_NODE], hint: { lsn: 1, generation: 1 } };
+  const storageGroups = { first: { ...settings, ...group, base, witnessLog } };
+  cluster.document = { ...cluster.document, formatLevel, keepsWitnessLogs: true, storageGroups };
+  return cluster;
+}
+
+test('replacement: a witness log is in use: hosts keep every earlier key, up to a limit, until the log is gone', async () => {
+  const cluster = clusterWithLog(HIGHEST_LEVEL);
+  const read = secretsKeysReader(cluster.folder(NODE));
+  const used = [...read()];
+  for (let count = 0; count < MAX_OTHER_KEYS; count++) {
+    await cluster.call(NODE, credentialMethods.replace, await newCredentials(`number ${count}`));
+    await cluster.poll();
+    used.unshift(present(read()[0], 'It has a key'));
+    for (const host of ENTITLED) assert.deepEqual(readSecretsKeys(cluster.folder(host)), used);
+  }
+  assert.equal(read(), read());
+  await assert.rejects(cluster.call(NODE, credentialMethods.replace, credentials), { code: 'WitnessLogNeedsKey' });
+  rmSync(hostFiles.secretsKey(cluster.folder(OTHER_NODE)));
+  await cluster.poll();
+  assert.deepEqual(readSecretsKeys(cluster.folder(OTHER_NODE)), used);
+
+  cluster.document = { ...cluster.document, storageGroups: {} };
+  await cluster.call(NODE, credentialMethods.replace, credentials);
+  for (const host of ENTITLED) assert.deepEqual(readSecretsKeys(cluster.folder(host)).slice(1), used.slice(0, 1));
+});
+
+test('replacement: the witness log ends later: the next poll deletes all but the previous key', async () => {
+  const cluster = clusterWithLog(HIGHEST_LEVEL);
+  for (const each of [credentials, await newCredentials('second')])
+    await cluster.call(NODE, credentialMethods.replace, each);
+  const keys = readSecretsKeys(cluster.folder(NODE));
+  cluster.document = { ...cluster.document, storageGroups: {} };
+  await cluster.poll();
+  for (const host of ENTITLED) assert.deepEqual(readSecretsKeys(cluster.folder(host)), keys.slice(0, 2));
+});
+
+test('replacement: a witness log is in use during an upgrade: the keys are switched only after the upgrade', async () => {
+  const cluster = clusterWithLog(PREVIOUS_LEVEL);
+  await assert.rejects(cluster.call(NODE, credentialMethods.replace, credentials), /with Set-ClusterVersion/);
+  assert.equal(cluster.document.credentialReplacement?.step, 'locked');
+  cluster.document = { ...cluster.document, formatLevel: HIGHEST_LEVEL };
+  await cluster.call(NODE, credentialMethods.replace, credentials);
+  assertReplaced(cluster, credentials);
 });

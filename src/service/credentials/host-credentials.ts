@@ -6,11 +6,13 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { credentialMethods } from '../../admin/security/credential-methods.ts';
 import { introduceSecretsKeyMethod } from '../../admin/upgrade/secrets-key-method.ts';
+import { present } from '../../base/assert.ts';
 import { BoundedMutex } from '../../base/async/mutex.ts';
 import { Reconciler } from '../../base/async/reconciler.ts';
 import type { Logger } from '../../base/logger.ts';
 import { ignoreProblem, isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { handler, type Method, type ResponseOf } from '../../base/wire/method.ts';
+import { mustAllowNewKey, withCurrentKey, withoutUnusedKeys } from '../../cluster/credentials/earlier-keys.ts';
 import { hasReached, REPLACEMENT_COMMAND } from '../../cluster/credentials/replacement.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { issueCertificate } from '../../platform/certificates/certificates.ts';
@@ -90,7 +92,8 @@ export class HostCredentials {
   async #catchUp(document: RegisterDocument): Promise<void> {
     const { config, dataFolder, changeRegister } = this.#options;
     const { secretsKeyId, credentialReplacement } = document;
-    if (credentialReplacement !== undefined || !this.#hasRightKey(secretsKeyId)) await this.#follow();
+    const isDue = !this.#hasRightKey(secretsKeyId) || this.#trimmedRing(document) !== undefined;
+    if (credentialReplacement !== undefined || isDue) await this.#follow();
     if (!this.#holdsKey) return;
     if (secretsKeyId === undefined && keyHolders(config)[0] === config.host) await introduceSecretsKey(this.#options);
     // A command may have sealed a value with the previous key just before the switch.
@@ -111,6 +114,11 @@ export class HostCredentials {
     return current !== null && keyId(current) === id;
   }
 
+  #trimmedRing(document: RegisterDocument): KeyRing | undefined {
+    const ring = ownSecretsRing(this.#options.dataFolder);
+    return ring && withoutUnusedKeys(ring, document);
+  }
+
   /** The register is read inside the mutex, so that an older document never undoes a newer one. */
   #follow(): Promise<ResponseOf<typeof keyMethods.follow>> {
     const { dataFolder, peekRegister, settings, learnHosts } = this.#options;
@@ -129,6 +137,8 @@ export class HostCredentials {
         await this.#useSecretsKey(secretsKeyId).catch((error: unknown) => {
           if (!isReplaced || !isProblem(error, 'KeyMissing')) throw error;
         });
+      const trimmed = this.#trimmedRing(document);
+      if (trimmed !== undefined) await saveKeyRing(hostFiles.secretsKey(dataFolder), trimmed);
       const followed = record === undefined ? null : { authority: record.authority, step: record.step };
       const hasHeartbeatKey = existsSync(hostFiles.heartbeatKey(dataFolder));
       return {
@@ -140,9 +150,7 @@ export class HostCredentials {
     });
   }
 
-  /**
-   * Switches to the key `id`. The previous key is kept, to open values that were sealed with it. Problem('KeyMissing')
-   */
+  /** Switches to the key `id`, and keeps the earlier ones. Problem('KeyMissing') */
   async #useSecretsKey(id: string): Promise<void> {
     const { dataFolder, logger } = this.#options;
     const path = hostFiles.secretsKey(dataFolder);
@@ -150,10 +158,8 @@ export class HostCredentials {
     const own = ownSecretsRing(dataFolder);
     // An unreadable file may be the only copy, so it stays until the key is fetched.
     if (!existsSync(path)) await saveKeyRing(path, { current: null, others: [] });
-    const source = keyWithId(own, id) === undefined ? await this.#fetchRing(id) : own;
-    const current = keyWithId(source, id) ?? null;
-    const previous = source?.current === current ? source.others : [source?.current ?? []].flat();
-    await saveKeyRing(path, { current, others: previous });
+    const source = own !== undefined && keyWithId(own, id) !== undefined ? own : await this.#fetchRing(id);
+    await saveKeyRing(path, withCurrentKey(source, present(keyWithId(source, id), 'The ring has the key')));
     logger.info({ id }, 'this host uses a new secrets.key');
   }
 
@@ -189,14 +195,17 @@ export class HostCredentials {
   }
 
   #hostHandlers(): readonly RequestHandler[] {
-    const { dataFolder } = this.#options;
+    const { dataFolder, peekRegister } = this.#options;
     const changing = <Q>(method: Method<Q, void>, change: (folder: string, request: Q) => Promise<void>) =>
       handler(method, (request) => this.#changeFiles(() => change(dataFolder, request)));
     return [
       handler(keyMethods.secretsKeys, () => ownSecretsRing(dataFolder) ?? null),
       handler(keyMethods.follow, () => this.#follow()),
       changing(keyMethods.stageKeys, async (folder, { secrets, heartbeat }) => {
-        if (secrets !== undefined && this.#holdsKey) await stageSecretsKey(folder, secrets);
+        if (secrets !== undefined && this.#holdsKey) {
+          mustAllowNewKey(ownSecretsRing(folder), await peekRegister());
+          await stageSecretsKey(folder, secrets);
+        }
         if (heartbeat !== undefined) await stageHeartbeatKey(folder, heartbeat);
       }),
       changing(keyMethods.installCertificate, installHostCertificate),

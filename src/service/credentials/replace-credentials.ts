@@ -46,7 +46,7 @@ interface Run extends CredentialParts {
   readonly report: (line: string) => void;
 }
 
-/** Problem('ReplacementUnfinished' | 'ReplacementSuperseded' | 'NoQuorum' | 'OutcomeUnknown') */
+/** Problem('ReplacementUnfinished' | 'ReplacementSuperseded' | 'WitnessLogNeedsKey' | 'NoQuorum' | 'OutcomeUnknown') */
 export async function replaceCredentials(
   parts: CredentialParts,
   credentials: NewCredentials,
@@ -153,7 +153,9 @@ async function switchKeys(run: Run, hosts: ReadonlyMap<string, HostState>): Prom
     ...(keyHolders(run.config).includes(host) && { secrets }),
     ...(heartbeat && { heartbeat }),
   });
-  everyHost(await askEach(run.clock, hostsOf(run), (host) => run.ask(host, keyMethods.stageKeys, keysFor(host))));
+  const staged = await askEach(run.clock, hostsOf(run), (host) => run.ask(host, keyMethods.stageKeys, keysFor(host)));
+  for (const problem of staged.failed.values()) if (problem.code === 'WitnessLogNeedsKey') throw problem;
+  everyHost(staged);
   const change = { step: 'switched', ...(heartbeat && { heartbeatKeyId: keyId(heartbeat) }) } as const;
   await run.changeRegister((document) => {
     const switched = advanceReplacement(document, run.authority, change);

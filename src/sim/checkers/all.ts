@@ -17,6 +17,7 @@ import { EpochsGrow } from './monotonic-epochs.ts';
 import { QuarantineKeeps } from './quarantine-completeness.ts';
 import { QuarantineReturns } from './quarantine-redelivery.ts';
 import { ShownStays } from './read-stability.ts';
+import { LogIsReadable } from './readable-log.ts';
 import { RegisterHistory } from './register-history.ts';
 import { PassiveStaysBehind } from './replay-after-commit.ts';
 import { ToldIsDurable } from './reported-durability.ts';
@@ -37,6 +38,7 @@ export function allCheckers(cluster: SimulatedCluster): readonly Checker[] {
     new CommittedInSet(cluster),
     new InSyncHoldsAll(cluster),
     ...(cluster.keeper === undefined ? [] : [new OnTwoMachines(cluster, cluster.keeper)]),
+    ...(cluster.keeper === undefined ? [] : [new LogIsReadable(cluster, cluster.keeper)]),
     new ToldIsDurable(cluster),
     new PassiveStaysBehind(cluster),
     new QuarantineKeeps(cluster),

@@ -7,6 +7,7 @@ import type { SimulatedHost } from '../host/simulated-host.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
 import type { SimulatedHub } from '../simulated-hub.ts';
 import { archiveFaults } from './archive-faults.ts';
+import { credentialFaults } from './credential-faults.ts';
 import { etcdFaults } from './etcd-faults.ts';
 import { oneOf } from './fault.ts';
 import type { FaultLog } from './fault-log.ts';
@@ -33,6 +34,7 @@ const allFaults = {
   ...archiveFaults,
   ...etcdFaults,
   ...keeperFaults,
+  ...credentialFaults,
 };
 
 export type FaultKind = keyof typeof allFaults;

@@ -2,11 +2,11 @@
 
 import { SeededRandom } from '../../base/random.ts';
 import type { ReplicationMode } from '../../cluster/register/register-document.ts';
-import { hasFailedWithoutKeeper } from '../failed-seeds.ts';
+import { hasFailedWithoutKeeper, hasFailedWithoutSpreading } from '../failed-seeds.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
 import { oneOf } from './fault.ts';
 import { type keeperFaults, ofTheKeeper, ofTheNodes } from './keeper-faults.ts';
-import type { PlannedFault } from './nemesis.ts';
+import { type PlannedFault, planApart } from './nemesis.ts';
 
 const LONGEST_GRACES = 12;
 
@@ -30,4 +30,11 @@ export function planKeeperFaults(
   const absences = Array.from({ length: random.below(3) }, () => planned(ofTheNodes, 0, durationMs / 2));
   const { atMs = 0, lastsMs = durationMs } = absences[0] ?? {};
   return [...absences, ...Array.from({ length: random.below(4) }, () => planned(ofTheKeeper, atMs, lastsMs))];
+}
+
+/** One in four seeds with a keeper replaces the credentials. */
+export function planNewKeys(seed: number, durationMs: number): readonly Omit<PlannedFault, 'number'>[] {
+  // These are also the seeds that failed before this fault existed.
+  if (hasFailedWithoutSpreading(seed)) return [];
+  return planApart('credentials replaced', durationMs, new SeededRandom(seed ^ 0x6ee4));
 }

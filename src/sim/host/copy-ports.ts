@@ -6,7 +6,6 @@ import { CHECKS_PER_LIMIT, type DiskProbe, Watchdog } from '../../base/watchdog.
 import type { CopyControl, CopyRequests } from '../../cluster/copy-control.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { hangLimitMs } from '../../cluster/decisions/hang.ts';
-import { SECRETS_KEYS } from '../keeper/durable-ranges.ts';
 import { PIECE_SIZES } from '../machine/piece-sizes.ts';
 import type { MachineClock } from '../machine/simulated-clock.ts';
 import type { SimulatedDisk } from '../machine/simulated-disk.ts';
@@ -54,11 +53,12 @@ export function portedCopy(options: PortedCopyOptions): { copy: SimulatedCopy; c
   const pipe = { time, service: options.service, copy: process };
   const piped = new PipedRequests({ ...pipe, requests: options.requests });
   const port = network.of(hostOf(name), process);
+  const secretsKeys = (): readonly Buffer[] => host.keys.of(hostOf(name));
   const copy = new SimulatedCopy({
     ...settings,
     ...(standby === undefined ? {} : { standby: { ...standby, ...ports.standby } }),
     archive: () => setup,
-    secretsKeys: () => SECRETS_KEYS,
+    secretsKeys: ports.wrapSecretsKeys?.(secretsKeys) ?? secretsKeys,
     known: { copies, reserve: [], standby: [] },
     formats: ports.wrapFormats?.(software) ?? software,
     leaseMs: timing.leaseMs,

@@ -6,6 +6,7 @@ import type { ClusterTiming } from '../../cluster/timing.ts';
 import type { AcceptorIdentity } from '../../cluster/votes/acceptor.ts';
 import type { LogBounds } from '../../replication/maintenance/log-retention.ts';
 import type { BugPorts } from '../bug-ports.ts';
+import type { SimulatedKeys } from '../keeper/simulated-keys.ts';
 import type { SimulatedArchive } from '../machine/simulated-archive.ts';
 import type { SimulatedNetwork } from '../machine/simulated-network.ts';
 import type { SimulatedTime } from '../machine/simulated-time.ts';
@@ -42,6 +43,7 @@ export interface HostOptions {
   readonly archive: SimulatedArchive | undefined;
   /** The hosts that keep witness logs. */
   readonly witnesses: readonly string[];
+  readonly keys: SimulatedKeys;
   readonly drift: number;
   /** The hooks of a planted bug. */
   readonly ports: BugPorts;

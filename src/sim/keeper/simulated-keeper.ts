@@ -15,7 +15,7 @@ import type { SimulatedNetwork } from '../machine/simulated-network.ts';
 import { SimulatedProcess } from '../machine/simulated-process.ts';
 import type { SimulatedTime } from '../machine/simulated-time.ts';
 import type { Story } from '../machine/trace.ts';
-import { KEEPER_FOLDER, type KeptRange, KeptRanges } from './durable-ranges.ts';
+import { KEEPER_FOLDER, type KeptRange, KeptRanges, type SealedEntry } from './durable-ranges.ts';
 
 const FILE_BYTES = 16 * KIB;
 /** In grace periods: how often the witness reads the register, and how long it keeps a log that is not named there. */
@@ -39,6 +39,8 @@ export interface SimulatedKeeperOptions {
   readonly ports: KeeperPorts | undefined;
   /** The logs that the register names. */
   readonly named: () => readonly string[];
+  /** Every key that the cluster has ever had. Only the checkers use them. */
+  readonly allKeys: () => readonly Buffer[];
 }
 
 export class SimulatedKeeper {
@@ -59,7 +61,7 @@ export class SimulatedKeeper {
     // A separate generator, so that the keeper does not change the history of seeds without one.
     this.#random = new SeededRandom(options.seed ^ 0x6eeb);
     this.disk = new SimulatedDisk(options.time, this.#random, { syncMs: 2, ...options.ports?.disk });
-    this.#ranges = new KeptRanges(this.disk);
+    this.#ranges = new KeptRanges(this.disk, options.allKeys);
   }
 
   get logs(): readonly string[] {
@@ -69,6 +71,11 @@ export class SimulatedKeeper {
   /** What would be left of a log after a loss of power at this moment. */
   range(id: string): KeptRange | undefined {
     return this.#ranges.of(id);
+  }
+
+  /** The durable entries of a log from number `from` on. */
+  entries(id: string, from: number): readonly SealedEntry[] {
+    return this.#ranges.entries(id, from);
   }
 
   start(): void {

@@ -205,6 +205,10 @@ export class PipedRequests implements CopyRequests {
     return this.#calls.call(() => this.#service.requestGrow(storageGroup, epoch, joiner));
   }
 
+  ping(): Promise<void> {
+    return this.#calls.call(() => this.#service.ping());
+  }
+
   nudge(): void {
     this.#calls.notify(() => this.#service.nudge());
   }

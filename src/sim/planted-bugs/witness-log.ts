@@ -1,4 +1,4 @@
-/** Planted bugs in the witness log, at least one for each of the rules K1 to K7. */
+/** Planted bugs in the witness log, at least one for each of the rules K1 to K8. */
 import type { WitnessTerms } from '../../cluster/copy-control.ts';
 import { altered, type BugPorts } from '../bug-ports.ts';
 import { KEEPER_FOLDER } from '../keeper/durable-ranges.ts';
@@ -117,5 +117,33 @@ export const witnessLogBugs: readonly PlantedBug[] = [
     what: 'the witness log keeps counting although it makes the lease expire',
     breaks: 'K7',
     ports: withTerms((terms) => ({ ...terms, lateRenewalMs: Number.MAX_SAFE_INTEGER })),
+  },
+  {
+    ...world,
+    faults: ['credentials replaced'],
+    name: 'log keeps its first key',
+    what: 'a copy keeps sealing the witness log with the key that it began with',
+    breaks: 'K8',
+    ports: {
+      wrapSecretsKeys: (read) => {
+        const first = read().slice(0, 1);
+        return () => [...first, ...read()];
+      },
+    },
+  },
+  {
+    ...world,
+    faults: ['credentials replaced'],
+    name: 'earlier keys forgotten',
+    what: 'a host keeps only the previous key, although the witness log began with an older one',
+    breaks: 'K8',
+    ports: {
+      wrapKeyRing: ({ current, others }) => ({ current, others: others.slice(0, 1) }),
+      // The running copy still has the first key in memory, and so notices nothing.
+      wrapSecretsKeys: (read) => {
+        const first = read();
+        return () => [...read(), ...first];
+      },
+    },
   },
 ];

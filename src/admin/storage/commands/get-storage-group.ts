@@ -2,10 +2,10 @@
 import { z } from 'zod';
 import { missingCopies } from '../../../cluster/placement/wanted-copies.ts';
 import { knownCopies, traitsOf } from '../../../cluster/register/register-document.ts';
-import { type ClusterFacts, gatherFacts, reportOf } from '../../cluster-facts.ts';
+import { type ClusterFacts, gatherFacts, reportOf, viewOf } from '../../cluster-facts.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { HostCondition } from '../../context.ts';
-import { type StorageGroup, selectStorageGroups } from '../../objects.ts';
+import { isoTime, type StorageGroup, selectStorageGroups } from '../../objects.ts';
 import { name, storageGroupIdentity } from '../../parameters/schemas.ts';
 import { keeperConditions, protectionOf } from '../../protection/protection.ts';
 
@@ -59,6 +59,11 @@ export const getStorageGroup = declareCommand({
     { name: 'WitnessLogKeeper', type: 'text', description: 'The witness host that keeps its log, or would.' },
     { name: 'WitnessLogRoomBytes', type: 'number', description: 'How much the logs on that host may still grow.' },
     { name: 'WitnessLogError', type: 'text', description: 'Why the log is not written, or its keeper is unfit.' },
+    {
+      name: 'WitnessLogNextAttempt',
+      type: 'time',
+      description: 'When the active copy tries the keeper again; in the past while that attempt runs.',
+    },
     {
       name: 'ExposedChanges',
       type: 'number',
@@ -118,6 +123,7 @@ function rowOf(facts: ClusterFacts, group: StorageGroup, conditions: readonly Ho
   const { identity, name: groupName, shownName, server, record } = group;
   const { isOnTwoMachines, summary, witnessLog, keeper, fault } = protectionOf(facts, group, conditions);
   const report = record.active === null ? undefined : reportOf(facts, groupName, record.active);
+  const view = viewOf(facts, groupName, record.active ?? '');
   return {
     Identity: identity,
     Name: shownName,
@@ -136,6 +142,7 @@ function rowOf(facts: ClusterFacts, group: StorageGroup, conditions: readonly Ho
     WitnessLogKeeper: keeper?.host ?? null,
     WitnessLogRoomBytes: keeper?.roomBytes ?? null,
     WitnessLogError: fault ?? keeper?.fault ?? null,
+    WitnessLogNextAttempt: isoTime(fault === undefined ? null : (view?.witnessAttemptMs ?? null)),
     ExposedChanges: report?.upkeep?.exposedChanges ?? null,
     SuspendedCopies: Object.keys(record.suspended),
     Mounted: record.mounted,
