@@ -1,36 +1,42 @@
 /**
  * How long other users wait while one user does heavy work. One client sends a NOOP every 20 ms, and a third user gets
- * a small delivery every 100 ms. The longest wait of each is reported, and whether anybody was disconnected. At the
- * end, the processes report their longest turns, and the cluster whether there was a failover.
+ * a small delivery every 100 ms. The longest wait of each is reported, and the most CPU time that a serving thread has
+ * used during one wait, which hardly depends on other programs. At the end, the processes report their longest turns,
+ * and the cluster whether there was a failover.
  */
-import { once } from 'node:events';
+import { on } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
+import { messageOf } from '../src/base/problem.ts';
 import { SmtpClient } from '../tests/support/smtp-client.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
-import { DISTURBANCES, deliver, logIn, type Place, placesOf } from './disturbances.ts';
-import { isSelected, type PartOptions } from './part.ts';
-import { forgetPeak, type ProcessFacts, peakBytes, watchStolen } from './processes.ts';
+import { deliver, logIn, type Place, placesOf } from './disturbances/place.ts';
+import { DISTURBANCES } from './disturbances.ts';
+import { checkSelection, isSelected, type PartOptions } from './part.ts';
+import { forgetPeak, mainThreadMs, type ProcessFacts, peakBytes, watchStolen } from './processes.ts';
 import { Sleeper } from './sleeper.ts';
 import { type Cell, milliseconds, printTable, whole } from './table.ts';
 
 export const NOOP_EVERY_MS = 20;
 export const DELIVERY_EVERY_MS = 100;
 export const SMALL_MAIL = 'Subject: small\r\n\r\nhello\r\n';
-/** The time for work that has already begun to finish. */
-const AFTERMATH_MS = 500;
+const TO_REACH_MS = 250;
+/** The work that follows in the background is watched until no serving thread is busy. */
+const AFTERMATH = { calmMs: 1_500, busyShare: 0.2, longestMs: 120_000 };
 /** After this time, the processes have reported their last turns too. */
 const TURNS_TOLD_MS = 11_000;
-/** The roles whose peak memory is reported. */
+/** The roles that serve clients. */
 const ROLES = ['copy', 'hub', 'access'];
 
 interface Waits {
   readonly noopMs: number;
   readonly deliveryMs: number;
+  readonly processorMs: number;
   readonly tookMs: number;
 }
 
 export async function benchFairness({ folder, only, isBusy, mode }: PartOptions): Promise<void> {
+  checkSelection(Object.keys(DISTURBANCES), only);
   const cluster = await DemoCluster.start(folder, 4, 'hub', mode);
   const others = Array.from(
     { length: isBusy ? availableParallelism() : 0 },
@@ -42,16 +48,23 @@ export async function benchFairness({ folder, only, isBusy, mode }: PartOptions)
     sleeper = new Sleeper();
     const before = await epochOf(cluster);
     const rows: Cell[][] = [];
-    for (const name of Object.keys(DISTURBANCES).filter((each) => isSelected(each, only)))
-      rows.push(await rowOf(cluster, name));
+    const failed: string[] = [];
+    for (const name of Object.keys(DISTURBANCES).filter((each) => isSelected(each, only))) {
+      const row = await rowOf(cluster, name).catch(
+        (error: unknown) => void failed.push(`${name}: ${messageOf(error)}`),
+      );
+      if (row !== undefined) rows.push(row);
+      process.stderr.write(`${row?.join(' | ') ?? failed.at(-1)}\n`);
+    }
     printTable(
-      `fairness: the longest that others wait while one user does this, in mode ${mode}${isBusy ? ', with every core busy' : ''}`,
-      ['what', 'NOOP ms', 'delivery ms', 'it takes ms', ...ROLES.map((role) => `${role} MB`), 'stolen %'],
+      `fairness: the longest that others wait while one user does this, in mode ${mode}${isBusy ? ', with every core busy' : ''}; to reach: ${TO_REACH_MS} ms`,
+      ['what', 'NOOP ms', 'delivery ms', 'CPU ms', 'it takes ms', ...ROLES.map((role) => `${role} MB`), 'stolen %'],
       rows,
     );
     await printTurns(cluster);
     process.stdout.write(`a thread that only sleeps woke up to ${sleeper.latestMs} ms late\n`);
     process.stdout.write(`takeovers: ${(await epochOf(cluster)) - before}\n`);
+    if (failed.length > 0) throw new Error(`these have failed:\n${failed.join('\n')}`);
   } finally {
     await sleeper?.stop();
     await Promise.all(others.map((other) => other.terminate()));
@@ -65,9 +78,10 @@ async function rowOf(cluster: DemoCluster, name: string): Promise<Cell[]> {
   const processes = cluster.processes();
   for (const { pid } of processes) forgetPeak(pid);
   const stolen = watchStolen();
-  const { noopMs, deliveryMs, tookMs } = await measure({ reader, disturber, receiver }, name);
+  const serving = processes.filter(({ role }) => ROLES.includes(role));
+  const { noopMs, deliveryMs, processorMs, tookMs } = await measure({ reader, disturber, receiver }, name, serving);
   const peaks = ROLES.map((role) => whole(peakOf(processes, role) / 1e6));
-  return [name, ...[noopMs, deliveryMs, tookMs].map(milliseconds), ...peaks, whole(stolen())];
+  return [name, ...[noopMs, deliveryMs, processorMs, tookMs].map(milliseconds), ...peaks, whole(stolen())];
 }
 
 async function epochOf(cluster: DemoCluster): Promise<number> {
@@ -99,30 +113,60 @@ function peakOf(processes: readonly ProcessFacts[], role: string): number {
 async function measure(
   { reader, disturber, receiver }: Readonly<Record<'reader' | 'disturber' | 'receiver', Place>>,
   name: string,
+  serving: readonly ProcessFacts[],
 ): Promise<Waits> {
+  const worker = new Worker(new URL('./disturbances.ts', import.meta.url), { workerData: { name, place: disturber } });
+  const messages = on(worker, 'message');
   const imap = await logIn(reader);
   const lmtp = new SmtpClient({ address: receiver.address, port: receiver.ports['lmtp'] ?? 0, protocol: 'lmtp' });
-  await deliver(lmtp, receiver.user, SMALL_MAIL);
-  const worker = new Worker(new URL('./disturbances.ts', import.meta.url), { workerData: { name, place: disturber } });
-  await once(worker, 'message');
-  const startMs = performance.now();
-  let isOver = false;
-  const done = once(worker, 'message').then(async () => {
+  let [isOver, processorMs] = [false, 0];
+  const watched = (everyMs: number, ask: () => Promise<unknown>): Promise<number> =>
+    longest(
+      () => isOver,
+      everyMs,
+      async () => {
+        const busiestMs = watchThreads(serving);
+        await ask();
+        processorMs = Math.max(processorMs, busiestMs());
+      },
+    );
+  const work = async (): Promise<number> => {
+    const startMs = performance.now();
+    await messages.next();
     const tookMs = performance.now() - startMs;
-    await pause(AFTERMATH_MS);
+    await untilCalm(serving);
     isOver = true;
     return tookMs;
-  });
-  const until = (): boolean => isOver;
-  const [noopMs, deliveryMs, tookMs] = await Promise.all([
-    longest(until, NOOP_EVERY_MS, () => imap.ok('NOOP')),
-    longest(until, DELIVERY_EVERY_MS, () => deliver(lmtp, receiver.user, SMALL_MAIL)),
-    done,
-  ]);
-  imap.close();
-  lmtp.close();
-  await worker.terminate();
-  return { noopMs, deliveryMs, tookMs };
+  };
+  try {
+    await deliver(lmtp, receiver.user, SMALL_MAIL);
+    await messages.next();
+    const [noopMs, deliveryMs, tookMs] = await Promise.all([
+      watched(NOOP_EVERY_MS, () => imap.ok('NOOP')),
+      watched(DELIVERY_EVERY_MS, () => deliver(lmtp, receiver.user, SMALL_MAIL)),
+      work(),
+    ]);
+    return { noopMs, deliveryMs, processorMs, tookMs };
+  } finally {
+    isOver = true;
+    imap.close();
+    lmtp.close();
+    await worker.terminate();
+  }
+}
+
+/** Returns a function that gives the most CPU time that one of the main threads has used since this call. */
+function watchThreads(processes: readonly ProcessFacts[]): () => number {
+  const before = processes.map(({ pid }) => mainThreadMs(pid));
+  return () => Math.max(...processes.map(({ pid }, index) => mainThreadMs(pid) - (before[index] ?? 0)));
+}
+
+async function untilCalm(processes: readonly ProcessFacts[]): Promise<void> {
+  for (let waitedMs = 0; waitedMs < AFTERMATH.longestMs; waitedMs += AFTERMATH.calmMs) {
+    const busiestMs = watchThreads(processes);
+    await pause(AFTERMATH.calmMs);
+    if (busiestMs() < AFTERMATH.busyShare * AFTERMATH.calmMs) return;
+  }
 }
 
 /** The longest wait. Infinity if a request was refused, or the connection ended. */

@@ -23,7 +23,7 @@ import { DeliveryClient } from '../src/transport/delivery/delivery-client.ts';
 import { deliveryClientLimits } from '../src/transport/limits.ts';
 import { SmtpClient } from '../tests/support/smtp-client.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
-import { deliver, logIn, type Place, placesOf } from './disturbances.ts';
+import { deliver, logIn, type Place, placesOf } from './disturbances/place.ts';
 import { DELIVERY_EVERY_MS, longest, NOOP_EVERY_MS, SMALL_MAIL } from './fairness.ts';
 import { indexed } from './indexed.ts';
 import type { PartOptions } from './part.ts';

@@ -71,6 +71,11 @@ export function scheduledSeconds(pid: number): number {
   return counts.reduce((sum, line) => sum + Number(line.split(' ', 1)[0]) / 1e9, 0);
 }
 
+/** The same for the main thread, which serves the clients. */
+export function mainThreadMs(pid: number): number {
+  return Number(read(`/proc/${pid}/task/${pid}/schedstat`).split(' ', 1)[0]) / 1e6;
+}
+
 /** The context switches of the current threads, voluntary or not. In an idle process nearly all follow a wake-up. */
 export function contextSwitches(pid: number): number {
   const texts = readFolder(`/proc/${pid}/task`).map((thread) => read(`/proc/${pid}/task/${thread}/status`));
