@@ -38,4 +38,8 @@ export const neededLevel = {
   // A [witness log](docs/operations/witness-log.md) whose key changes with the cluster's. Below: while a log is in use,
   // `Update-ClusterCredentials` stops before it replaces the shared keys.
   witnessLogKeys: 10,
+  // Delivery records that share the body of an earlier one, in mail to a large
+  // [group](docs/guide/distribution-groups.md#delivery-to-members). Below: a message is stored once for every
+  // 250 members.
+  sharedBodies: 10,
 };

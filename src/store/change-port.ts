@@ -1,5 +1,6 @@
 /** The interface through which the parts of a mounted storage group read and change it (change-recorder.ts). */
 
+import { advance, type Steps } from '../base/async/turns.ts';
 import type { Delivery } from '../mail/transit/delivery.ts';
 import type { Fact } from './facts.ts';
 import type { ChangeSource } from './mail-types.ts';
@@ -28,4 +29,13 @@ export interface ChangePort {
   committed(lsn: number): Promise<void>;
   /** Yields to the event loop in the middle of a long change. */
   yieldTurn(): Promise<void>;
+}
+
+/** Runs `count` steps in each turn. The state may change in between. Problem('NotActive') */
+export async function stepsInTurns<T>(port: ChangePort, steps: Steps<T>, count: number): Promise<T> {
+  for (;;) {
+    const step = await port.change(() => advance(steps, count));
+    if (step.done === true) return step.value;
+    await port.yieldTurn();
+  }
 }

@@ -15,7 +15,12 @@ import { isProblem, Problem } from '../base/problem.ts';
 import { framedPiece, pieceKinds } from './bodies/piece-facts.ts';
 import { collectionKinds } from './collections/collection-facts.ts';
 import { type FactsOf, guid, id, type Kind, newFolder, optionalString, uidOrZero } from './database/fact-fields.ts';
-import { deliveredWithFlags, deliveredWithHeads, deliveredWithoutHeads } from './delivery/delivery-facts.ts';
+import {
+  deliveredWithFlags,
+  deliveredWithHeads,
+  deliveredWithoutHeads,
+  deliveredWithSharedBody,
+} from './delivery/delivery-facts.ts';
 import { emailKinds } from './emails/email-facts.ts';
 import { commandKinds } from './idempotency/command-facts.ts';
 import { importedKinds } from './imported/imported-facts.ts';
@@ -103,8 +108,11 @@ type Piece = Extract<Declared, { type: 'MessagePiece' }>;
 
 type Retained = Extract<Declared, { type: 'MessagesRetained' }>;
 
+type Delivered = Extract<Declared, { type: 'MessageDelivered' }>;
+
 export type Fact =
-  | Exclude<Declared, Appended | Started | Piece | Retained>
+  | Exclude<Declared, Appended | Started | Piece | Retained | Delivered>
+  | (Delivered & { readonly sharesBody?: boolean })
   | (Retained & { readonly isHidden?: boolean })
   | (Piece & { readonly storedOffset?: number })
   | (Appended & { readonly command?: AppendCommand })
@@ -116,6 +124,7 @@ export type FactOf<T extends FactType> = Extract<Fact, { type: T }>;
 const furtherKinds: readonly (readonly [string, Kind])[] = [
   ['MessageDelivered', deliveredWithHeads],
   ['MessageDelivered', deliveredWithFlags],
+  ['MessageDelivered', deliveredWithSharedBody],
   ['MessagesAppended', appendedByCommand],
   ['EpochStarted', epochWithValidityGap],
   ['MessagePiece', framedPiece],
@@ -154,6 +163,7 @@ function kindOf(fact: Fact): Kind {
   if (fact.type === 'MessagePiece' && fact.storedOffset !== undefined) return framedPiece;
   if (fact.type === 'MessagesRetained' && fact.isHidden) return retainedAndHidden;
   if (fact.type === 'EpochStarted' && fact.validityJump !== undefined) return epochWithValidityGap;
+  if (fact.type === 'MessageDelivered' && fact.sharesBody) return deliveredWithSharedBody;
   if (fact.type === 'MessageDelivered' && fact.targets[0]?.head !== undefined)
     return fact.targets.some(({ marked }) => marked !== undefined) ? deliveredWithFlags : deliveredWithHeads;
   return fact.type === 'MessagesAppended' && fact.command !== undefined ? appendedByCommand : kinds[fact.type];

@@ -103,7 +103,12 @@ export const TOMBSTONE_RUNS = { max: 2_000, kept: 1_000 };
 /** How long a removed mailbox can be brought back. */
 export const REMOVED_MAILBOX_RETENTION_MS = 30 * DAY_MS;
 
-/** The inboxes that one record delivers a message to: a group's members, and further recipients. */
+/**
+ * A delivery plans so many steps in one turn, about three for each mailbox, and records so many mailboxes. A
+ * message of up to `repeatedBytes` is stored with each such slice, and a longer one once.
+ */
+export const DELIVERY_TURN = { steps: 500, mailboxes: 250, repeatedBytes: 16 * KIB };
+/** The inboxes that one message is delivered to: a group's members, and further recipients. */
 export const MAX_DELIVERY_INBOXES = 11_000;
 /** Members of a group, including those of nested groups. */
 export const MAX_GROUP_RECIPIENTS = 10_000;

@@ -180,7 +180,7 @@ export interface MailStore {
   editMessages(edits: readonly MessageEdit[], rights: FlagRights): Promise<readonly Filing[]>;
   /** Makes deleted items of the messages with \Deleted, of `uids` only when given; returns what was removed. */
   expunge(folderId: number, uids?: UidSet): Promise<readonly number[]>;
-  /** Runs the recipients' scripts and writes one record for all of them, so that one 250 reply covers them all. */
+  /** Runs the recipients' scripts and resolves when all of them are served, so that one 250 covers them all. */
   deliver(delivery: Delivery, how?: DeliveryOptions): Promise<readonly DeliveryResult[]>;
 
   /** False if the message has already been returned. Problem('FolderNotFound' | 'MailboxFull' | …) */

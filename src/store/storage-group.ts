@@ -27,6 +27,7 @@ import type { Database } from './database/database.ts';
 import type { Journal } from './database/journal.ts';
 import { Deliverer } from './delivery/deliver.ts';
 import type { DeliveryOptions } from './delivery/delivery-options.ts';
+import { LongDeliveries } from './delivery/long-delivery.ts';
 import { PlainMailboxes } from './delivery/plain-mailboxes.ts';
 import { planReturn } from './delivery/plan-return.ts';
 import { returnObject } from './delivery/return-object.ts';
@@ -149,6 +150,7 @@ export class StorageGroup implements MailStore {
   readonly #keywords: FolderKeywords;
   readonly #lastChanges: LastChanges;
   readonly #large: LargeMessages;
+  readonly #longDeliveries = new LongDeliveries();
 
   constructor(options: StorageGroupOptions) {
     const { database, packs, journal, clock, random, logger = silentLogger, contentIndex } = options;
@@ -393,7 +395,8 @@ export class StorageGroup implements MailStore {
   deliver(delivery: Delivery, how?: DeliveryOptions): Promise<readonly DeliveryResult[]> {
     const envelope = envelopeIn(delivery.trace);
     if (envelope !== undefined) return deliverToQuarantine(this.#port, delivery, envelope, how);
-    return new Deliverer({ port: this.#port, scripts: this.scripts, store: this }, delivery, how).deliver();
+    const parts = { port: this.#port, scripts: this.scripts, longDeliveries: this.#longDeliveries, store: this };
+    return new Deliverer(parts, delivery, how).deliver();
   }
 
   returnMessage(folderId: number, message: ReturnedMessage): Promise<boolean> {

@@ -38,6 +38,28 @@ export function* stepThrough(
   }
 }
 
+/** Like `map`, with a pause after every `perTurn` items. A shorter list causes none. */
+export async function mapInTurns<T, R>(
+  items: readonly T[],
+  perTurn: number,
+  yieldTurn: YieldTurn,
+  map: (item: T, index: number) => R,
+): Promise<R[]> {
+  const mapped: R[] = [];
+  for (const [index, item] of items.entries()) {
+    if (index > 0 && index % perTurn === 0) await yieldTurn();
+    mapped.push(map(item, index));
+  }
+  return mapped;
+}
+
+/** Runs up to `count` steps without a pause. The work can be continued if the result is not `done`. */
+export function advance<T>(steps: Steps<T>, count: number): IteratorResult<undefined, T> {
+  let step = steps.next();
+  for (let taken = 1; taken < count && step.done !== true; taken++) step = steps.next();
+  return step;
+}
+
 /** Runs without pauses: for short work, or on a thread that serves no clients. */
 export function runToEnd<T>(steps: Steps<T>): T {
   for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;

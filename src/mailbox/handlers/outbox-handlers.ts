@@ -74,8 +74,8 @@ export const outboxHandlers: readonly CopyHandler[] = [
     await store.settled(hasRecipients ? undefined : account?.id);
     return { verdict } as const;
   }),
-  committed(senderMethods.targets, (store, { recipients }) => ({
-    recipients: store.recipients.sending.targetsOf(recipients),
+  committed(senderMethods.targets, async (store, { recipients }) => ({
+    recipients: await store.recipients.sending.targetsOf(recipients),
   })),
   committed(senderMethods.hold, (_, { guid }, { outgoing }) => outgoing().held.report(guid)),
 ];

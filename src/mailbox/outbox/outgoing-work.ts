@@ -3,9 +3,9 @@
  * decisions are in mail/transit/outgoing/outgoing.ts, and each is logged before it is reported.
  */
 
-import { runToEnd } from '../../base/async/turns.ts';
+import { mapInTurns, runToEnd } from '../../base/async/turns.ts';
 import { sha256 } from '../../base/checksum.ts';
-import type { Clock } from '../../base/clock.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
@@ -35,6 +35,7 @@ import { asKeeper, referenceOrAddress } from '../../mail/transit/recipient-refer
 import type { MailSite } from '../../mail/transit/site.ts';
 import { printTraceHeader } from '../../mail/transit/trace-header.ts';
 import { type RecipientOutcome, reportOutcomes, type Track, trackOutcomes } from '../../mail/transit/tracking.ts';
+import { DELIVERY_TURN } from '../../store/limits.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { attemptOutcomes, removalOutcomes } from '../tracked-mail.ts';
 import { BacklogThrottle, isBacklog } from './backlog-throttle.ts';
@@ -184,8 +185,9 @@ export class OutgoingWork {
     const before = this.#options.store.outbox.message(id);
     if (before !== undefined) this.#track(id, before, attemptOutcomes(afterAttempt(before, results, nowMs), results));
     await this.#change(id, (message) => afterAttempt(message, results, nowMs));
-    for (const result of results)
-      this.#options.logger.info({ messageId: before?.id, ...result }, 'outgoing: an attempt');
+    const { clock, logger } = this.#options;
+    const log = (result: AttemptResult) => logger.info({ messageId: before?.id, ...result }, 'outgoing: an attempt');
+    await mapInTurns(results, DELIVERY_TURN.mailboxes, () => sleep(clock, 0), log);
   }
 
   /** Call this while the message is still in the outbox, because its trace is read from there. */

@@ -115,7 +115,12 @@ export class MemoryStore implements CopyStore {
       page: () => ({ owners: [], next: null }),
       migrate: async () => undefined,
     },
-    sending: { find: () => undefined, ownerAt: () => undefined, count: async () => 'allowed', targetsOf: () => [] },
+    sending: {
+      find: () => undefined,
+      ownerAt: () => undefined,
+      count: async () => 'allowed',
+      targetsOf: async () => [],
+    },
     withGuid: () => undefined,
     change: async () => undefined,
     addressesOf: () => [],

@@ -11,7 +11,7 @@ import { Mutex } from '../../base/async/mutex.ts';
 import { BYTES_PER_TURN, runToEnd } from '../../base/async/turns.ts';
 import { crc32 } from '../../base/checksum.ts';
 import { piecesOf } from '../../base/pieces.ts';
-import { Problem, temporaryProblem } from '../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type RemoteBytes, sizeOf } from '../../mail/transit/delivery.ts';
 import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import type { ChangePort, Incoming, Plan } from '../change-port.ts';
@@ -58,6 +58,8 @@ export class LargeMessages {
   readonly #recorder: Recorder;
   readonly #sizes: PieceSizes;
   readonly #mutex = new Mutex();
+  /** The bodies of the last transfer. Only these are shared, because readers of the log keep no older pieces. */
+  #lastBodyIds = new WeakMap<Incoming, number>();
 
   constructor(port: Port, recorder: Recorder, sizes: PieceSizes) {
     this.#recorder = recorder;
@@ -108,9 +110,11 @@ export class LargeMessages {
     plan: (state: PlanContext) => Plan<T>,
     prepared: PreparedFrames | undefined,
   ): Promise<T> {
-    const { facts, result, firstId } = await this.#port.change((state) => {
-      return { ...plan(state), firstId: state.tally.nextBodyId };
+    const { facts, result, firstId, isRecorded } = await this.#port.change((state) => {
+      const [planned, firstId] = [plan(state), state.tally.nextBodyId];
+      return { ...planned, firstId, isRecorded: this.#recordShared(state, messages, planned.facts) };
     });
+    if (isRecorded) return result;
     if (facts.length === 0) return this.#take({ facts, result }, prepared);
     const large = new Map(messages.filter((message) => this.#isLarge(message)).map((each) => [each.bytes, each]));
     const nextBodyId = this.#roomFrom() + BODIES_MEANWHILE;
@@ -134,6 +138,25 @@ export class LargeMessages {
     });
   }
 
+  /** Records a further slice of a delivery without its bytes, if the body is still there. */
+  #recordShared({ queries }: PlanContext, [message]: readonly Incoming[], facts: readonly Fact[]): boolean {
+    const bodyId = message && this.#lastBodyIds.get(message);
+    if (bodyId === undefined || facts.length === 0 || queries.contents(bodyId) === undefined) return false;
+    const shared = facts.map((fact) =>
+      fact.type === 'MessageDelivered' && fact.bytes === message?.bytes
+        ? { ...fact, bodyId, bytes: CAME_IN_PIECES, sharesBody: true }
+        : fact,
+    );
+    if (shared.flatMap(carriedMessages).some(({ bytes }) => bytes === message?.bytes)) return false;
+    try {
+      this.#recorder.record(shared);
+      return true;
+    } catch (error) {
+      if (isProblem(error, 'FormatLevelTooLow')) return false;
+      throw error;
+    }
+  }
+
   /** The first id above all assigned ones, including that of an abandoned transfer. */
   #roomFrom(): number {
     const { nextBodyId, comingBodyId } = this.#port.state().tally;
@@ -142,6 +165,7 @@ export class LargeMessages {
 
   async #send(byBodyId: MessagesByBodyId): Promise<void> {
     const way: Transfer = { underWay: [], memory: Buffer.allocUnsafeSlow(this.#sizes.pieceBytes), isBegun: false };
+    this.#lastBodyIds = new WeakMap(byBodyId.entries().map(([bodyId, message]) => [message, bodyId]));
     for (const [bodyId, message] of byBodyId)
       await this.#sendOne(bodyId, message.remote ?? (await this.#here(message.bytes)), way);
   }

@@ -1,4 +1,9 @@
-/** Collects the mailboxes and onward recipients of one delivery (plan-delivery.ts), and builds its records. */
+/**
+ * Collects the mailboxes and onward recipients of one delivery (plan-delivery.ts), and builds its records.
+ *
+ * The log may end between two records, and the hub then retries. The order of the records makes that safe: first the
+ * outbox, whose ids the next attempt finds, then the scripts' marks and the hidden copies, and the delivery last.
+ */
 
 import { sha256 } from '../../base/checksum.ts';
 import { isMailFolder, PENDING_FOLDER } from '../../mail/collection-names.ts';
@@ -28,13 +33,20 @@ interface Onward {
   readonly ruleOwners?: Map<string, string>;
 }
 
+interface Sent {
+  readonly leaving: readonly Leaving[];
+  readonly marks: readonly Mark[];
+}
+
 type Filter = (folder: Folder) => boolean;
 
 export class Audience {
+  /** The final destinations, after groups and forwardings are expanded. */
   readonly destinations: Destination[] = [];
+  readonly #delivery: Delivery;
   /** By mailbox. */
   readonly #shares = new Map<number, Share>();
-  readonly #hidden: Share[] = [];
+  readonly #hidden = new Map<number, Share>();
   /** Recipients elsewhere that groups and forwardings reach, and those that scripts redirect to. */
   readonly #elsewhere: Onward = { names: new Map(), fallbacks: [], passers: new Map() };
   readonly #redirected: Onward = { names: new Map(), fallbacks: [], passers: new Map(), ruleOwners: new Map() };
@@ -42,6 +54,10 @@ export class Audience {
   readonly #replies = new Map<number, Leaving>();
   /** By delivery id. */
   readonly #notifications = new Map<string, Leaving>();
+
+  constructor(delivery: Delivery) {
+    this.#delivery = delivery;
+  }
 
   /** A mailbox that only forwards the message can still receive it as the keeper of a fallback. */
   has(mailboxId: number, orForwards = false): boolean {
@@ -73,7 +89,7 @@ export class Audience {
         forwarding,
       } = share.fate;
       const { id, guid, address: own } = share.mailbox;
-      if (share.fate.hiddenIn && !this.#shares.get(id)?.fate.hiddenIn) this.#hidden.push(share);
+      if (share.fate.hiddenIn && !this.#hidden.has(id)) this.#hidden.set(id, share);
       this.#shares.set(id, share);
       this.destinations.push(...destinationsOf(share));
       for (const address of redirects)
@@ -92,18 +108,48 @@ export class Audience {
     for (const fallback of fallbacks) this.#elsewhere.fallbacks.push(fallback);
   }
 
-  facts(state: PlanContext, delivery: Delivery): readonly Fact[] {
-    const { facts, marks } = this.#leaving(state, delivery);
-    let bodyId = state.tally.nextBodyId + facts.filter(({ type }) => type === 'OutgoingAccepted').length;
-    for (const { fate } of this.#shares.values()) marks.push(...fate.marks);
-    if (marks.length > 0) facts.push({ type: 'MarksSet', nowMs: Math.floor(state.wallMs), marks });
-    if (this.#hidden.length > 0) {
-      const hidden = planHiddenCopies(state, delivery, this.#hidden, bodyId);
-      for (const fact of hidden.facts) facts.push(fact);
-      bodyId += hidden.bodyIds;
+  get mailboxes(): readonly Mailbox[] {
+    return [...this.#shares.values()].map(({ mailbox }) => mailbox);
+  }
+
+  /** All records, for a plan that was made in this step. */
+  facts(state: PlanContext): readonly Fact[] {
+    const facts = this.#leaving(state, [this.#sentOn(state), this.#sentByScripts()]);
+    const bodyId = state.tally.nextBodyId + facts.filter(({ type }) => type === 'OutgoingAccepted').length;
+    return facts.concat(this.#filed(state, [...this.#shares.values()], [...this.#hidden.values()], bodyId));
+  }
+
+  /** The three parts of `facts`, for a delivery that takes several turns (long-delivery.ts). */
+  factsOfScripts(state: PlanContext): readonly Fact[] {
+    return this.#leaving(state, [this.#sentByScripts()]);
+  }
+
+  factsOfOnwardMail(state: PlanContext): readonly Fact[] {
+    return this.#leaving(state, [this.#sentOn(state)]);
+  }
+
+  /** `outdated` are the mailboxes that get nothing, because `renew` has no share for them in the present state. */
+  factsOfMailboxes(state: PlanContext, mailboxes: readonly Mailbox[], renew: (share: Share) => Share | undefined) {
+    const [shares, hidden, outdated] = [[] as Share[], [] as Share[], [] as Mailbox[]];
+    for (const mailbox of mailboxes) {
+      const planned = [this.#shares, this.#hidden].flatMap((each) => each.get(mailbox.id) ?? []);
+      const renewed = planned.flatMap((share) => renew(share) ?? []);
+      if (renewed.length < planned.length) outdated.push(mailbox);
+      else {
+        shares.push(...renewed.slice(0, 1));
+        hidden.push(...renewed.slice(1));
+      }
     }
+    return { facts: this.#filed(state, shares, hidden, state.tally.nextBodyId), outdated };
+  }
+
+  #filed(state: PlanContext, shares: readonly Share[], hidden: readonly Share[], firstBodyId: number): Fact[] {
+    const delivery = this.#delivery;
+    const copies = hidden.length === 0 ? undefined : planHiddenCopies(state, delivery, hidden, firstBodyId);
+    const facts: Fact[] = [...(copies?.facts ?? [])];
+    let bodyId = firstBodyId + (copies?.bodyIds ?? 0);
     const file = (message: Delivery, takes?: Filter): void => {
-      const { targets, removals } = this.#targets(state, bodyId + 1, takes);
+      const { targets, removals } = targetsOf(state, shares, bodyId + 1, takes);
       if (targets.length === 0) return;
       const { deliveryId, acceptedMs, sender, trace, structure, bytes } = message;
       facts.push({
@@ -131,15 +177,23 @@ export class Audience {
     return facts;
   }
 
-  #leaving(state: PlanContext, delivery: Delivery): { facts: Fact[]; marks: Mark[] } {
-    const [elsewhere, redirected] = [this.#elsewhere, this.#redirected];
-    if (elsewhere.names.size + redirected.names.size + this.#replies.size + this.#notifications.size === 0)
-      return { facts: [], marks: [] };
-    const forwarded = onwardOf(delivery, elsewhere, 0);
-    const inSteps = decodeTrace(delivery.trace).checks && forwarded[0];
-    const { leaving, marks } = inSteps ? withoutRepeats(state, inSteps) : { leaving: forwarded, marks: [] };
-    const others = [...onwardOf(delivery, redirected, 1), ...this.#replies.values(), ...this.#notifications.values()];
-    return { facts: [...planLeaving(state, [...leaving, ...others])], marks };
+  #leaving(state: PlanContext, parts: readonly Sent[]): Fact[] {
+    const [leaving, marks] = [parts.flatMap((part) => part.leaving), parts.flatMap((part) => part.marks)];
+    const facts = [...planLeaving(state, leaving)];
+    if (marks.length > 0) facts.push({ type: 'MarksSet', nowMs: Math.floor(state.wallMs), marks });
+    return facts;
+  }
+
+  #sentOn(state: PlanContext): Sent {
+    const leaving = onwardOf(this.#delivery, this.#elsewhere, 0);
+    const [onward] = leaving;
+    return onward && decodeTrace(this.#delivery.trace).checks ? withoutRepeats(state, onward) : { leaving, marks: [] };
+  }
+
+  #sentByScripts(): Sent {
+    const redirected = onwardOf(this.#delivery, this.#redirected, 1);
+    const leaving = [...redirected, ...this.#replies.values(), ...this.#notifications.values()];
+    return { leaving, marks: [...this.#shares.values()].flatMap(({ fate }) => fate.marks) };
   }
 
   #sendOn({ names, passers }: Onward, reference: string, via: string, passedBy: string | undefined): void {
@@ -148,27 +202,27 @@ export class Audience {
     names.set(reference, via);
     this.destinations.push({ address: addressIn(reference), via, kind: 'onward' });
   }
+}
 
-  #targets(state: PlanContext, firstHeadId: number, takes?: Filter): { targets: DeliveryTarget[]; removals: Fact[] } {
-    const removals: Fact[] = [];
-    const targets: DeliveryTarget[] = [];
-    // By folder. The scripts of several recipients can file into the same shared one.
-    const counts = new Map<number, number>();
-    for (const { mailbox, fate, recipient, fields } of this.#shares.values()) {
-      for (const { folder, flags, keywords, isDeleted } of fate.filed) {
-        if (takes?.(folder) === false) continue;
-        const before = counts.get(folder.id) ?? 0;
-        counts.set(folder.id, before + 1);
-        checkUidsLeft(folder, before + 1);
-        const head = { bodyId: firstHeadId + targets.length, fields };
-        const marked = (flags !== 0 || keywords.length > 0) && { marked: { flags, keywords } };
-        const uid = folder.uidNext + before;
-        if (isDeleted) removals.push(planRemoval(state, folder, [{ first: uid, last: uid }]));
-        targets.push({ head, ...marked, mailboxId: mailbox.id, folderId: folder.id, uid, recipient });
-      }
+function targetsOf(state: PlanContext, shares: readonly Share[], firstHeadId: number, takes?: Filter) {
+  const removals: Fact[] = [];
+  const targets: DeliveryTarget[] = [];
+  // By folder. The scripts of several recipients can file into the same shared one.
+  const counts = new Map<number, number>();
+  for (const { mailbox, fate, recipient, fields } of shares) {
+    for (const { folder, flags, keywords, isDeleted } of fate.filed) {
+      if (takes?.(folder) === false) continue;
+      const before = counts.get(folder.id) ?? 0;
+      counts.set(folder.id, before + 1);
+      checkUidsLeft(folder, before + 1);
+      const head = { bodyId: firstHeadId + targets.length, fields };
+      const marked = (flags !== 0 || keywords.length > 0) && { marked: { flags, keywords } };
+      const uid = folder.uidNext + before;
+      if (isDeleted) removals.push(planRemoval(state, folder, [{ first: uid, last: uid }]));
+      targets.push({ head, ...marked, mailboxId: mailbox.id, folderId: folder.id, uid, recipient });
     }
-    return { targets, removals };
   }
+  return { targets, removals };
 }
 
 function leavingReply(delivery: Delivery, { guid, address }: Mailbox): Leaving {

@@ -1,8 +1,10 @@
 /**
  * Carries out a delivery. For nearly all mail that is one synchronous step. If a script needs more (its own event-loop
  * turns, bytes of a large message, a new folder), the plan is dropped, that work is done, and planning is repeated.
+ * A delivery to hundreds of mailboxes is planned in turns, and recorded in slices (long-delivery.ts).
  */
 
+import { advance, type Steps } from '../../base/async/turns.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
@@ -14,10 +16,10 @@ import { type Answered, printFailureNotice } from '../../mail/sieve/replies.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits } from '../../mail/transit/delivery.ts';
 import { isSentCopy, withSharedId } from '../../mail/transit/delivery-trace.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
-import type { ChangePort } from '../change-port.ts';
+import { type ChangePort, type Plan, stepsInTurns } from '../change-port.ts';
 import { PendingFiler } from '../collections/pending-messages.ts';
 import { ServerFolders } from '../collections/server-folders.ts';
-import { MAX_DELIVERY_PLANS } from '../limits.ts';
+import { DELIVERY_TURN, MAX_DELIVERY_PLANS } from '../limits.ts';
 import type { MailStore } from '../mail-store.ts';
 import type { Mailbox } from '../mail-types.ts';
 import { hasClientCopy } from '../messages/sent-copies.ts';
@@ -30,15 +32,18 @@ import { nameOfFolder } from '../sharing/other-users.ts';
 import type { DeliveryOptions } from './delivery-options.ts';
 import { GroupSenders } from './group-senders.ts';
 import { keptUnderHold, purgedFate } from './hidden-copies.ts';
-import { type FateOf, planDelivery } from './plan-delivery.ts';
+import { type LongDeliveries, LongDelivery } from './long-delivery.ts';
+import { type DeliveryPlan, type FateOf, planDelivery } from './plan-delivery.ts';
 import { PurgedMail } from './purged-mail.ts';
 
 const NO_SITE: MailSite = { acceptedDomains: [] };
 const SENT = { folder: 'Sent', specialUse: '\\Sent' } as const;
+const TOO_LONG = 'too long for one turn';
 
 export interface DeliveryParts {
   readonly port: ChangePort;
   readonly scripts: StoredScripts;
+  readonly longDeliveries: LongDeliveries;
   readonly store: Pick<MailStore, 'createFolder' | 'setSubscribed' | 'folderByName' | 'returnMessage'>;
 }
 
@@ -77,12 +82,22 @@ export class Deliverer {
   }
 
   async deliver(): Promise<readonly DeliveryResult[]> {
+    const { port, longDeliveries } = this.#parts;
+    const atOnce = () => port.bringIn([this.#delivery], (state) => this.#planAtOnce(state));
+    const outcome = await this.#untilPlanned(atOnce);
+    const results =
+      outcome === TOO_LONG
+        ? await longDeliveries.attempts.run(this.#delivery.deliveryId.toString('hex'), () => this.#deliverInTurns())
+        : outcome;
+    for (const failure of this.#failures.values()) await this.#notifyOwner(failure);
+    return results;
+  }
+
+  /** `attempt` resolves to undefined if it needs another plan. */
+  async #untilPlanned<T>(attempt: () => Promise<T | undefined>): Promise<T> {
     for (let plans = 0; plans < MAX_DELIVERY_PLANS; plans++) {
-      const results = await this.#parts.port.bringIn([this.#delivery], (state) => this.#plan(state));
-      if (results !== undefined) {
-        for (const failure of this.#failures.values()) await this.#notifyOwner(failure);
-        return results;
-      }
+      const outcome = await attempt();
+      if (outcome !== undefined) return outcome;
       await this.#senders.resolve();
       await this.#purged.resolve();
       await this.#scripts.runPutOff();
@@ -92,19 +107,53 @@ export class Deliverer {
     throw temporaryProblem('Busy', 'Cannot deliver the message: its recipients keep changing. Try again.');
   }
 
-  #plan(state: PlanContext) {
+  #planAtOnce(state: PlanContext): Plan<readonly DeliveryResult[] | typeof TOO_LONG | undefined> {
+    const step = advance(this.#plan(state), DELIVERY_TURN.steps);
+    if (step.done !== true) return { facts: [], result: TOO_LONG };
+    if (step.value === undefined) return { facts: [], result: undefined };
+    const { audience, results } = step.value;
+    this.#how.onPlanned?.(audience.destinations);
+    return { facts: audience.facts(state), result: results };
+  }
+
+  async #deliverInTurns(): Promise<readonly DeliveryResult[]> {
+    // All long deliveries together take one step in each turn.
+    const port = { ...this.#parts.port, yieldTurn: () => this.#parts.scripts.nextTurn() };
+    const long = new LongDelivery(port, this.#delivery, this.#purged, this.#parts.longDeliveries);
+    try {
+      const results = await this.#untilPlanned(async () => {
+        const plan = await this.#planInTurns(port);
+        return plan && (await long.record(plan.audience)) ? plan.results : undefined;
+      });
+      this.#how.onPlanned?.(long.destinations);
+      return results;
+    } catch (error) {
+      throw long.errorFor(error);
+    }
+  }
+
+  async #planInTurns(port: ChangePort): Promise<DeliveryPlan | undefined> {
+    try {
+      await port.yieldTurn();
+      return await stepsInTurns(port, this.#plan(port.state()), DELIVERY_TURN.steps);
+    } catch (error) {
+      // A mailbox was removed between two steps.
+      if (isProblem(error, 'MailboxNotFound')) return undefined;
+      throw error;
+    }
+  }
+
+  /** Undefined if other work must be done first. */
+  *#plan(state: PlanContext): Steps<DeliveryPlan | undefined> {
     this.#failures.clear();
-    const { facts, results, destinations } = planDelivery(state, this.#delivery, this.#fateOf(state), this.#senders);
-    if (
+    const plan = yield* planDelivery(state, this.#delivery, this.#fateOf(state), this.#senders);
+    const isPending =
       this.#scripts.hasPutOff ||
       this.#senders.isPending ||
       this.#wantedFolders.size > 0 ||
       this.#purged.isPending ||
-      this.#serverFolders.areLacking
-    )
-      return { facts: [], result: undefined };
-    this.#how.onPlanned?.(destinations);
-    return { facts, result: results };
+      this.#serverFolders.areLacking;
+    return isPending ? undefined : plan;
   }
 
   #fateOf(state: PlanContext): FateOf {

@@ -1,8 +1,9 @@
 /**
- * The record of a delivery: one for all recipients in the storage group, with the message once. It can also hold
+ * The record of a delivery: one for a slice of its recipients, usually all, with the message once. It can also hold
  * each recipient's head, the trace fields before the message (contents.ts). All kinds decode to one fact.
  */
 import * as b from '../../base/binary.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { MAX_TRACE_HEADER_BYTES } from '../../mail/limits.ts';
 import { contentFields, date, envelopeFields, flagFields, id, uid } from '../database/fact-fields.ts';
 
@@ -37,4 +38,10 @@ export const deliveredWithHeads = {
 export const deliveredWithFlags = {
   kind: 120,
   fields: fieldsWith(b.struct({ ...targetFields, head, marked: b.optional(b.struct(flagFields), undefined) })),
+};
+/** `bodyId` is a body that an earlier record has brought in from the last transfer of pieces (large-messages.ts). */
+export const deliveredWithSharedBody = {
+  kind: 125,
+  level: neededLevel.sharedBodies,
+  fields: { ...deliveredWithFlags.fields, sharesBody: b.boolean },
 };

@@ -124,17 +124,6 @@ test('forwarding: to somebody else, with and without a copy, and never into noth
   assertReplays(world);
 });
 
-test('groups: a thousand people: one record', async () => {
-  const names = Array.from({ length: 1_001 }, (_, index) => `p${index}`);
-  const world = await worldOf(...names);
-  const { recipients } = world.store;
-  const group = { address: at('all'), displayName: '' };
-  await recipients.createGroup(group, names.slice(1).map(at));
-  const records = world.journal.records.length;
-  assert.deepEqual((await send(world, ['all'], ['p0', 'p1', 'p1000'])).got, [0, 1, 1]);
-  assert.equal(world.journal.records.length, records + 1);
-});
-
 test('groups: ten thousand people: each gets the message, and one more is refused', async () => {
   const world = makeWorld();
   const names = Array.from({ length: 10_000 }, (_, index) => `p${index}`);

@@ -1,4 +1,5 @@
-/** Expands groups and forwardings. One record covers all recipients, so retries and failovers cause no duplicates. */
+/** Expands groups and forwardings. The expansion takes a step for each recipient, and the state may change in between. */
+import { runToEnd, type Steps } from '../../base/async/turns.ts';
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { MAX_FALLBACK_RECIPIENTS } from '../../mail/transit/outgoing/fallbacks.ts';
 import type { Fallback } from '../../mail/transit/outgoing/outgoing-message.ts';
@@ -47,12 +48,12 @@ export function mailboxFor(queries: Queries, reference: string): Mailbox | undef
  * are nested. A mailbox whose forwarding reaches nobody keeps the mail. Undefined: they are too many for one message.
  * `isSpam`: no mailbox forwards it.
  */
-export function recipientsOf(
+export function* recipientsOf(
   queries: Queries,
   ids: readonly number[],
   isSpam = false,
   gates: Gates = {},
-): FoundRecipients | undefined {
+): Steps<FoundRecipients | undefined> {
   const { mayForward, accepts, needsHub } = gates;
   const mailboxes: Mailbox[] = [];
   const elsewhere = new Set<string>();
@@ -60,13 +61,17 @@ export function recipientsOf(
   const seen = new Set(ids);
   // The set grows during the iteration.
   for (const id of seen) {
+    yield;
     const mailbox = queries.mailboxById(id);
-    if (mailbox === undefined) continue;
+    if (mailbox === undefined) {
+      for (const reference of departed(queries, id)) elsewhere.add(reference);
+      continue;
+    }
     const isGroup = queries.recipients.isGroup(id);
     if (isGroup && accepts?.(mailbox) === false) continue;
     const recipients = (isSpam && !isGroup ? undefined : queries.recipients.recipientsOf(id)) ?? NO_RECIPIENTS;
-    const targets = targetsOf(queries, recipients, needsHub);
-    const relied = isGroup ? undefined : recipients.keepsCopy ? [] : onlyElsewhere(queries, targets, gates);
+    const targets = yield* targetsOf(queries, recipients, needsHub);
+    const relied = isGroup ? undefined : recipients.keepsCopy ? [] : yield* onlyElsewhere(queries, targets, gates);
     const isKept = relied?.length === 0;
     if (!isGroup && recipients !== NO_RECIPIENTS && mayForward?.(mailbox, isKept) === false) {
       mailboxes.push(mailbox);
@@ -81,28 +86,38 @@ export function recipientsOf(
   return { mailboxes, elsewhere: [...elsewhere], fallbacks };
 }
 
+/** The reference to a recipient that has moved to another storage group since its group was read. */
+function departed(queries: Queries, id: number): readonly string[] {
+  const mailbox = queries.mailboxEvenIfRemoved(id);
+  return mailbox && queries.recipients.moveOf(id).storageGroup !== undefined ? [referenceTo(mailbox)] : [];
+}
+
 interface Targets {
   /** Includes the recipients that have moved here since they were named, and removed ones. */
   readonly ids: readonly number[];
   readonly away: readonly string[];
 }
 
-function targetsOf(
+function* targetsOf(
   queries: Queries,
   { recipientIds, elsewhere }: FurtherRecipients,
   needsHub?: Gates['needsHub'],
-): Targets {
+): Steps<Targets> {
   const [ids, away] = [[...recipientIds], [] as string[]];
   for (const reference of elsewhere) {
+    yield;
     const [id, guid] = [idFor(queries, reference), guidIn(reference)];
     if (id !== undefined) ids.push(id);
     else if (guid !== UNRESOLVED_GUID) away.push(referenceOrAddress(addressIn(reference), guid));
   }
   if (needsHub === undefined) return { ids, away };
   const local: number[] = [];
-  for (const target of ids.flatMap((id) => queries.mailboxById(id) ?? []))
-    if (needsHub(target)) away.push(referenceTo(target));
-    else local.push(target.id);
+  for (const id of ids) {
+    yield;
+    const target = queries.mailboxById(id);
+    if (target !== undefined && needsHub(target)) away.push(referenceTo(target));
+    else local.push(id);
+  }
   return { ids: local, away };
 }
 
@@ -118,11 +133,11 @@ export function idFor(queries: Queries, reference: string): number | undefined {
 }
 
 /** The first recipients elsewhere that the targets lead to. Undefined if they lead to a mailbox here. */
-function onlyElsewhere(
+function* onlyElsewhere(
   queries: Queries,
   targets: Targets,
   { accepts, needsHub }: Gates,
-): readonly string[] | undefined {
+): Steps<readonly string[] | undefined> {
   const away = new Set(targets.away);
   const seen = new Set(targets.ids);
   for (const id of seen) {
@@ -130,7 +145,7 @@ function onlyElsewhere(
     if (target === undefined) continue;
     if (!queries.recipients.isGroup(id)) return undefined;
     if (accepts?.(target) === false) continue;
-    const members = targetsOf(queries, queries.recipients.recipientsOf(id) ?? NO_RECIPIENTS, needsHub);
+    const members = yield* targetsOf(queries, queries.recipients.recipientsOf(id) ?? NO_RECIPIENTS, needsHub);
     for (const member of members.ids) seen.add(member);
     for (const reference of members.away) away.add(reference);
   }
@@ -139,10 +154,11 @@ function onlyElsewhere(
 
 /** Whether mail to `from` can reach `to`, also through removed mailboxes, which may be restored. */
 export function leadsTo(queries: Queries, from: readonly number[], to: number): boolean {
-  const seen = new Set(from);
+  const [seen, senders] = [new Set(from), queries.recipients.whoSendOn()];
   for (const each of seen) {
     if (each === to) return true;
-    for (const id of targetsOf(queries, queries.recipients.recipientsOf(each) ?? NO_RECIPIENTS).ids) seen.add(id);
+    const recipients = senders.has(each) ? queries.recipients.recipientsOf(each) : undefined;
+    if (recipients !== undefined) for (const id of runToEnd(targetsOf(queries, recipients)).ids) seen.add(id);
   }
   return false;
 }

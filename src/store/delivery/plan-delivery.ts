@@ -1,17 +1,15 @@
 /**
- * Decides which mailboxes get a delivered message: one fact and one body for all accepted recipients in the storage
- * group. A mailbox that has the message from an earlier attempt does not get it again, even if the response to that
- * attempt was lost, the message has been deleted, or another copy is active now.
+ * Decides which mailboxes get a delivered message: in steps, because they may be thousands. A mailbox that has the
+ * message from an earlier attempt does not get it again, even if the response to that attempt was lost, the message has
+ * been deleted, or another copy is active now.
  *
- * Group members and forwarding targets in other storage groups get it through the outbox, in the same step, and a hub
- * carries it there (transport/sending/internal-forwarder.ts). So do the redirects and replies of scripts, and the local
- * members and targets whom the mail policy may treat differently, because only a hub applies it.
- *
- * The log may end between two records, and the hub then retries. The order of the records makes that safe: first the
- * outbox, whose ids the next attempt finds, then the scripts' marks and the hidden copies, and the delivery last.
+ * Group members and forwarding targets in other storage groups get it through the outbox, and a hub carries it there
+ * (transport/sending/internal-forwarder.ts). So do the redirects and replies of scripts, and the local members and
+ * targets whom the mail policy may treat differently, because only a hub applies it.
  */
 
 import { assert } from '../../base/assert.ts';
+import { advance, type Steps } from '../../base/async/turns.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
 import {
@@ -32,10 +30,9 @@ import { isTaggedForm } from '../../mail/transit/recipient-names.ts';
 import { addressIn, guidIn, isKeeper, referenceTo } from '../../mail/transit/recipient-reference.ts';
 import { saysSpam } from '../../mail/transit/spam-status.ts';
 import { printTraceHeader, traceFields } from '../../mail/transit/trace-header.ts';
-import type { Fact } from '../facts.ts';
 import { mailboxesServed } from '../idempotency/known-delivery.ts';
-import { MAX_MESSAGE_BYTES } from '../limits.ts';
-import type { Destination, Folder, Mailbox } from '../mail-types.ts';
+import { DELIVERY_TURN, MAX_MESSAGE_BYTES } from '../limits.ts';
+import type { Folder, Mailbox } from '../mail-types.ts';
 import { messageTooLarge } from '../messages/plan-messages.ts';
 import { deliveryProblem, quotaOf } from '../messages/quota.ts';
 import { outboxRefusal } from '../outbox/plan-outgoing.ts';
@@ -58,42 +55,42 @@ const REFUSAL_REASONS = {
 };
 
 export interface DeliveryPlan {
-  readonly facts: readonly Fact[];
+  readonly audience: Audience;
   /** One for each recipient, in their order. */
   readonly results: readonly DeliveryResult[];
-  /** The final destinations, after groups and forwardings are expanded. */
-  readonly destinations: readonly Destination[];
 }
 
 /** Runs the scripts of a mailbox on the message. */
 export type FateOf = (landing: Landing, arrival: Omit<Arrival, 'mailboxId'>) => Fate;
 
-export function planDelivery(
+export function* planDelivery(
   state: PlanContext,
   delivery: Delivery,
   fateOf: FateOf,
   senders: GroupSenders,
-): DeliveryPlan {
+): Steps<DeliveryPlan> {
   const { deliveryId, acceptedMs, sender, trace, recipients, bytes } = delivery;
   assert(deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
   assert(recipients.length <= deliveryLimits.maxRecipients, 'The hub splits a longer list of recipients');
   const messageBytes = sizeOf(delivery);
+  const audience = new Audience(delivery);
   if (messageBytes > MAX_MESSAGE_BYTES) {
     const { code, message } = messageTooLarge(messageBytes);
-    return {
-      facts: [],
-      destinations: [],
-      results: recipients.map((recipient) => ({ recipient, outcome: 'refused', code, message })),
-    };
+    return { audience, results: recipients.map((recipient) => ({ recipient, outcome: 'refused', code, message })) };
   }
   const served = mailboxesServed(state.queries.delivery(deliveryId), acceptedMs);
-  const audience = new Audience();
   const found = decodeTrace(trace);
   const { received, names, results: checks, spam, redirects: hops = 0 } = found;
   const isSentCopy = found.sentCopy !== undefined;
   const listed = new ListedSenders(state.queries, delivery, found);
-  const results = recipients.map((recipient): DeliveryResult => {
-    if (served.size > 0 && wasErased(state, recipient, served, acceptedMs)) return { recipient, outcome: 'duplicate' };
+  const shared = { listed, hops, checks: found.checks, isSentCopy, fateOf, senders };
+  const results: DeliveryResult[] = [];
+  for (const recipient of recipients) {
+    yield;
+    if (served.size > 0 && wasErased(state, recipient, served, acceptedMs)) {
+      results.push({ recipient, outcome: 'duplicate' });
+      continue;
+    }
     const address = addressIn(recipient);
     const name = names.get(address) ?? address;
     const isJunk = saysSpam(spam ?? '') || listed.isListedByDomain('blocked', name, address);
@@ -102,14 +99,10 @@ export function planDelivery(
     const shown = traceFields(about).filter((field) => !isSentCopy || field.name === 'Received');
     const fields = printTraceHeader(shown, bytes);
     const sizeBytes = messageBytes + fields.length;
-    return planRecipient(
-      state,
-      { recipient, name, fields, sizeBytes, isJunk, listed, hops, checks: found.checks, isSentCopy, fateOf, senders },
-      served,
-      audience,
-    );
-  });
-  return { facts: audience.facts(state, delivery), results, destinations: audience.destinations };
+    const incoming = { recipient, name, fields, sizeBytes, isJunk, ...shared };
+    results.push(yield* planRecipient(state, incoming, served, audience));
+  }
+  return { audience, results };
 }
 
 /**
@@ -155,12 +148,12 @@ interface Recipient {
 }
 
 /** A mailbox that is named twice, or also through a group, gets one copy. Each name is reported as delivered. */
-function planRecipient(
+function* planRecipient(
   state: PlanContext,
   incoming: Incoming,
   served: ReadonlySet<number>,
   audience: Audience,
-): DeliveryResult {
+): Steps<DeliveryResult> {
   const { recipient, name, sizeBytes, isJunk } = incoming;
   const plain = state.plain.byAddress(recipient);
   const named = plain ?? mailboxFor(state.queries, recipient);
@@ -168,7 +161,7 @@ function planRecipient(
   const isFinal =
     named !== undefined && (named === plain || (staysThere && !state.queries.recipients.isGroup(named.id)));
   const planner = new SharePlanner(state, incoming, named, audience.room());
-  const found = isFinal ? withInboxes(state, [named]) : recipientsWithInbox(state, named, isJunk, planner);
+  const found = yield* isFinal ? withInboxes(state, [named]) : recipientsWithInbox(state, named, isJunk, planner);
   if (found === undefined) return refused(recipient, 'GroupTooLarge', REFUSAL_REASONS.GroupTooLarge);
   const { recipients, away } = found;
   const closed = planner.refusalByGroups(recipients.length + away.length === 0, audience);
@@ -184,11 +177,11 @@ function planRecipient(
   if (!audience.hasRoom(added.length + forwarding.length, away))
     return refused(recipient, 'TooManyAtOnce', REFUSAL_REASONS.TooManyAtOnce);
   const isForAll = added.length === recipients.length && away.length === 0;
-  const problem = isForAll && plain === undefined ? problemOfAll(state, added, sizeBytes) : undefined;
+  const problem = isForAll && plain === undefined ? yield* problemOfAll(state, added, sizeBytes) : undefined;
   if (problem !== undefined) return refused(recipient, problem, REFUSAL_REASONS[problem]);
   const outboxProblem = away.length === 0 ? undefined : outboxRefusal(state, sizeBytes);
   if (outboxProblem !== undefined) return { recipient, outcome: 'refused', ...outboxProblem };
-  const shares = added.map((each) => planner.shareOf(each));
+  const shares = yield* planner.sharesOf(added);
   const reason = isForAll ? refusalBy(shares) : undefined;
   if (reason !== undefined) return { recipient, outcome: 'refused', code: REJECTED, message: reason };
   audience.add([...forwarding, ...shares], name);
@@ -217,8 +210,8 @@ class SharePlanner implements Gates {
 
   /** The organisation's script runs before an administrator's forwarding, and can stop it. */
   readonly mayForward = (mailbox: Mailbox, isKept: boolean): boolean => {
-    const [recipient] = withInboxes(this.#present, [mailbox]).recipients;
-    const share = recipient && this.shareOf(recipient, isKept ? 'copy' : 'only');
+    const inbox = this.#present.queries.folderByName(mailbox.id, INBOX);
+    const share = inbox && this.#shareOf({ mailbox, inbox }, isKept ? 'copy' : 'only');
     if (share?.fate.forwarding === 'only' && hasEffect(share.fate)) this.onlyForwarding.push(share);
     return share?.fate.forwarding !== 'stopped';
   };
@@ -246,7 +239,16 @@ class SharePlanner implements Gates {
     return undefined;
   }
 
-  shareOf(each: Recipient, forwarding?: Landing['forwarding']): Share {
+  *sharesOf(recipients: readonly Recipient[]): Steps<readonly Share[]> {
+    const shares: Share[] = [];
+    for (const each of recipients) {
+      shares.push(this.#shareOf(each));
+      yield;
+    }
+    return shares;
+  }
+
+  #shareOf(each: Recipient, forwarding?: Landing['forwarding']): Share {
     const known = this.#shares.get(each.mailbox.id);
     if (known !== undefined) return known;
     const [state, room] = [this.#present, this.#room];
@@ -334,16 +336,18 @@ function departureByGuid(queries: PlanContext['queries'], guid: string) {
   return found && storageGroup !== undefined ? { mailboxId: found.mailbox.id, storageGroup } : undefined;
 }
 
-/** Why a message of this size would be refused now; undefined if it would be accepted. */
-export function planRefusal(
-  state: PlanContext,
-  recipient: string,
-  sizeBytes: number,
-): 'MailboxUnknown' | 'MailboxFull' | 'MailboxTooSmall' | undefined {
-  const found = recipientsWithInbox(state, mailboxFor(state.queries, recipient));
+type Refusal = 'MailboxUnknown' | 'MailboxFull' | 'MailboxTooSmall';
+
+/** Why a message of this size would be refused now. Undefined if it would be accepted, or one turn cannot tell. */
+export function planRefusal(state: PlanContext, recipient: string, sizeBytes: number): Refusal | undefined {
+  return advance(refusalOf(state, recipient, sizeBytes), DELIVERY_TURN.steps).value;
+}
+
+function* refusalOf(state: PlanContext, recipient: string, sizeBytes: number): Steps<Refusal | undefined> {
+  const found = yield* recipientsWithInbox(state, mailboxFor(state.queries, recipient));
   if (found === undefined || found.away.length > 0) return undefined;
   if (found.recipients.length === 0) return isElsewhere(state, addressIn(recipient)) ? undefined : 'MailboxUnknown';
-  return problemOfAll(state, found.recipients, sizeBytes);
+  return yield* problemOfAll(state, found.recipients, sizeBytes);
 }
 
 function isElsewhere({ queries }: PlanContext, recipient: string): boolean {
@@ -358,23 +362,26 @@ interface Found {
 }
 
 /** Undefined if there are too many. Most mail is not forwarded, which takes one query to find out. */
-function recipientsWithInbox(
+function* recipientsWithInbox(
   state: PlanContext,
   named: Mailbox | undefined,
   isJunk = false,
   planner?: SharePlanner,
-): Found | undefined {
-  if (named === undefined) return withInboxes(state, []);
-  if (state.queries.recipients.recipientsOf(named.id) === undefined) return withInboxes(state, [named]);
-  const found = recipientsOf(state.queries, [named.id], isJunk, planner);
-  return found && { ...withInboxes(state, found.mailboxes), away: found.elsewhere, fallbacks: found.fallbacks };
+): Steps<Found | undefined> {
+  if (named === undefined) return yield* withInboxes(state, []);
+  if (state.queries.recipients.recipientsOf(named.id) === undefined) return yield* withInboxes(state, [named]);
+  const found = yield* recipientsOf(state.queries, [named.id], isJunk, planner);
+  return (
+    found && { ...(yield* withInboxes(state, found.mailboxes)), away: found.elsewhere, fallbacks: found.fallbacks }
+  );
 }
 
-function withInboxes({ queries }: PlanContext, mailboxes: readonly Mailbox[]): Found {
+function* withInboxes({ queries }: PlanContext, mailboxes: readonly Mailbox[]): Steps<Found> {
   const recipients: Recipient[] = [];
   for (const mailbox of mailboxes) {
     const inbox = queries.folderByName(mailbox.id, INBOX);
     if (inbox !== undefined) recipients.push({ mailbox, inbox });
+    yield;
   }
   return { recipients, away: [], fallbacks: [] };
 }
@@ -388,13 +395,19 @@ function withJunkFolder({ queries }: PlanContext, { mailbox, inbox }: Recipient)
  * The reason, if all mailboxes refuse. One reply covers them all: if any accepts, the others get the message beyond
  * their quota, because the sender would not retry for them.
  */
-function problemOfAll(
+function* problemOfAll(
   state: PlanContext,
   recipients: readonly Recipient[],
   sizeBytes: number,
-): 'MailboxFull' | 'MailboxTooSmall' | undefined {
-  const problems = recipients.map(({ mailbox }) => deliveryProblem(quotaOf(state, mailbox.id), sizeBytes));
-  return problems.every((problem) => problem !== undefined) ? problems[0] : undefined;
+): Steps<Refusal | undefined> {
+  let first: Refusal | undefined;
+  for (const { mailbox } of recipients) {
+    const problem = deliveryProblem(quotaOf(state, mailbox.id), sizeBytes);
+    if (problem === undefined) return undefined;
+    first ??= problem;
+    yield;
+  }
+  return first;
 }
 
 function refused(recipient: string, code: string, why: string): DeliveryResult {

@@ -83,6 +83,10 @@ export class AnnotatedRecipients extends RecipientRows {
     return this.recipients.all(ELSEWHERE).map(({ mailboxId }) => mailboxId);
   }
 
+  whoSendOn(): ReadonlySet<number> {
+    return new Set([...this.recipients.all(RECIPIENTS).map(({ mailboxId }) => mailboxId), ...this.whoSendElsewhere()]);
+  }
+
   sendersOf(id: number): readonly string[] {
     return parsed<string[]>(this.senders.get(id, SEND_AS)) ?? [];
   }

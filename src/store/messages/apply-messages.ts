@@ -58,6 +58,7 @@ const DELIVERIES = 'SELECT id, lsn FROM delivery WHERE accepted_ms';
 
 const SQL = {
   insertBody: 'INSERT INTO body VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)',
+  shareBody: 'UPDATE body SET references_count = references_count + ? WHERE id = ? RETURNING size_bytes',
   insertMessage: 'INSERT INTO message VALUES (?, ?, ?, ?, ?, ?, ?, ?)',
   growFolder: `UPDATE folder SET uid_next = ?, modseq = ?, message_count = message_count + ?, unseen_count = unseen_count + ?,
         size_bytes = size_bytes + ?, uid_total = (uid_total + ?) & ${UID_TOTAL_MASK} WHERE id = ? AND uid_next <= ?`,
@@ -124,7 +125,9 @@ export class MessageWriter {
 
   delivered(fact: FactOf<'MessageDelivered'>, lsn: number): FolderEvent[] {
     const { bodyId, bytes, internalDateMs, targets } = fact;
-    const bodyBytes = this.addBody(bodyId, bytes, fact.structure, targets.length, fact);
+    const bodyBytes = fact.sharesBody
+      ? this.#shareBody(bodyId, targets.length)
+      : this.addBody(bodyId, bytes, fact.structure, targets.length, fact);
     const events = targets.map(({ folderId, uid, head, marked }): FolderEvent => {
       if (head !== undefined) this.#addHead(head, bodyId);
       const sizeBytes = bodyBytes + (head?.fields.length ?? 0);
@@ -249,6 +252,12 @@ export class MessageWriter {
     this.#sql.insertBody.run(bodyId, pack, position, sizeBytes, crc32, references, structure, sender, trace);
     this.#database.countBodies(pack, 1);
     return sizeBytes;
+  }
+
+  #shareBody(bodyId: number, references: number): number {
+    const row = this.#sql.shareBody.get(references, bodyId) as unknown as readonly [number] | undefined;
+    if (row === undefined) throw impossible(`message ${bodyId} is gone`);
+    return row[0];
   }
 
   #append(bodyId: number, bytes: Buffer): BodyPlace {

@@ -1,5 +1,6 @@
 /** Plans forwardings and group members (further-recipients.ts). A change that would close a loop is refused. */
 
+import { runToEnd } from '../../base/async/turns.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { canonicalAddress, parseAddress } from '../../mail/address.ts';
@@ -116,10 +117,14 @@ export function recipientsSet(
 
 /** The number of members, or of the recipients that they expand to, whichever is higher. */
 function countOf({ queries }: PlanContext, { recipientIds, elsewhere }: Taking): number {
-  const reached = recipientsOf(queries, recipientIds);
+  const senders = queries.recipients.whoSendOn();
+  // Most members are plain mailboxes, which need no lookup.
+  const { sending = [], plain = [] } = Object.groupBy(recipientIds, (id) => (senders.has(id) ? 'sending' : 'plain'));
+  const reached = runToEnd(recipientsOf(queries, sending));
   if (reached === undefined) return Number.POSITIVE_INFINITY;
+  const here = new Set([...plain, ...reached.mailboxes.map(({ id }) => id)]);
   const all = new Set([...reached.elsewhere, ...elsewhere]);
-  return Math.max(reached.mailboxes.length + all.size, recipientIds.length + elsewhere.length);
+  return Math.max(here.size + all.size, recipientIds.length + elsewhere.length);
 }
 
 /** Drops the ids of mailboxes that have been purged. */

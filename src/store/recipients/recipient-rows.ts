@@ -35,6 +35,8 @@ export abstract class RecipientRows {
   abstract whoSendOnTo(id: number): number[];
   /** Ids of the mailboxes and groups that have recipients elsewhere, ascending. */
   abstract whoSendElsewhere(): number[];
+  /** Includes all that `recipientsOf` has a result for. */
+  abstract whoSendOn(): ReadonlySet<number>;
   /** The users who may send as this recipient, by GUID: names change, and ids are local to a storage group. */
   abstract sendersOf(id: number): readonly string[];
   /** Ids of the mailboxes and groups that the user with this GUID may send as. */

@@ -84,6 +84,10 @@ export class RecipientTables extends RecipientRows {
     return this.#elsewhere.where('place = 0').map(([mailboxId]) => Number(mailboxId));
   }
 
+  whoSendOn(): ReadonlySet<number> {
+    return new Set(this.#forwarding.where('true').map(([mailboxId]) => Number(mailboxId)));
+  }
+
   sendersOf(id: number): readonly string[] {
     return listOf<string>(this.#senders, id);
   }

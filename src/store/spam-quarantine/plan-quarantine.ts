@@ -14,16 +14,22 @@ import { printTraceHeader, traceFields } from '../../mail/transit/trace-header.t
 import type { ChangePort } from '../change-port.ts';
 import type { DeliveryOptions } from '../delivery/delivery-options.ts';
 import { mailboxFor } from '../delivery/further-recipients.ts';
-import { type DeliveryPlan, withoutMailbox } from '../delivery/plan-delivery.ts';
+import { withoutMailbox } from '../delivery/plan-delivery.ts';
 import type { Fact } from '../facts.ts';
 import { planMissing } from '../folders/plan-folders.ts';
 import { mailboxesServed } from '../idempotency/known-delivery.ts';
-import type { Mailbox } from '../mail-types.ts';
+import type { Destination, Mailbox } from '../mail-types.ts';
 import { checkUidsLeft } from '../messages/quota.ts';
 import { type Leaving, outboxRefusal, planLeaving } from '../outbox/plan-outgoing.ts';
 import type { PlanContext } from '../plan-context.ts';
 
 const NO_QUARANTINE = 'The mail policy holds this message, and there is no spam quarantine';
+
+interface QuarantinePlan {
+  readonly facts: readonly Fact[];
+  readonly results: readonly DeliveryResult[];
+  readonly destinations: readonly Destination[];
+}
 
 export function deliverToQuarantine(
   port: ChangePort,
@@ -38,15 +44,15 @@ export function deliverToQuarantine(
   });
 }
 
-function planQuarantine(state: PlanContext, delivery: Delivery, envelope: QuarantineEnvelope): DeliveryPlan {
+function planQuarantine(state: PlanContext, delivery: Delivery, envelope: QuarantineEnvelope): QuarantinePlan {
   const [recipient = ''] = delivery.recipients;
   const forAll = (result: DeliveryResult) => delivery.recipients.map((each) => ({ ...result, recipient: each }));
-  const unchanged = (result: DeliveryResult): DeliveryPlan => ({
+  const unchanged = (result: DeliveryResult): QuarantinePlan => ({
     facts: [],
     results: forAll(result),
     destinations: [],
   });
-  const taken = (facts: readonly Fact[], kind: 'quarantined' | 'onward', detail: string): DeliveryPlan => {
+  const taken = (facts: readonly Fact[], kind: 'quarantined' | 'onward', detail: string): QuarantinePlan => {
     const addresses = envelope.recipients.map(({ reference }) => addressIn(reference));
     const destinations = addresses.map((address) => ({ address, via: address, kind, detail }));
     return { facts, results: forAll({ recipient, outcome: 'delivered' }), destinations };

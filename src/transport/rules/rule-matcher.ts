@@ -1,6 +1,6 @@
 /** Describes a message's sender and recipients to the transport rules, and returns each recipient's outcome. */
 
-import { runInTurns } from '../../base/async/turns.ts';
+import { mapInTurns, runInTurns } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
@@ -26,6 +26,7 @@ import {
   recipientDomains,
   withAliases,
 } from '../../mail/transport-rules/evaluation.ts';
+import { ruleLimits } from '../../mail/transport-rules/limits.ts';
 import { dueRules, type OnwardStep } from '../../mail/transport-rules/onward-rules.ts';
 import { outcomeOf, type RuleOutcome } from '../../mail/transport-rules/outcome.ts';
 import { matchBothSteps } from '../../mail/transport-rules/receivers-step.ts';
@@ -86,7 +87,7 @@ export class RuleMatcher {
       this.#withDirectoryOwners([...(trace?.names.values() ?? [])]),
     ]);
     const owners = new Map(named.map(({ address, guid }) => [address, guid]));
-    const recipients = distinct.map((each) => ({
+    const recipients = await mapInTurns(distinct, ruleLimits.testsPerTurn, this.#yieldTurn, (each) => ({
       ...each,
       identities: withAliases(
         this.#identitiesOf(each, trace, authors).map((one) => ({ ...one, guid: one.guid ?? owners.get(one.address) })),
@@ -107,7 +108,7 @@ export class RuleMatcher {
     };
     const matched = await runInTurns(matchBothSteps(sets, message), this.#yieldTurn);
     if (matched === undefined || matched.every(({ length }) => length === 0)) return matched && [];
-    return recipients.map((each, index) => {
+    return await mapInTurns(recipients, ruleLimits.testsPerTurn, this.#yieldTurn, (each, index) => {
       const rules = matched[index] ?? [];
       const due = trace === undefined ? rules : dueRules(rules, this.#stepTo(each, trace));
       return { recipient: each.recipient, names: each.names, ...outcomeOf(due, each, message) };

@@ -4,10 +4,10 @@
  */
 import { canonicalAddress } from '../../../mail/address.ts';
 import type { SendingLimits } from '../../../settings/transport-settings.ts';
-import type { ChangePort } from '../../change-port.ts';
+import { type ChangePort, stepsInTurns } from '../../change-port.ts';
 import { mailboxFor, recipientsOf } from '../../delivery/further-recipients.ts';
 import type { Fact } from '../../facts.ts';
-import { COUNTED_MARK_MS } from '../../limits.ts';
+import { COUNTED_MARK_MS, DELIVERY_TURN } from '../../limits.ts';
 import type { PlanContext } from '../../plan-context.ts';
 import { type MarkName, newMark, noteOfMark } from '../../rules/marks.ts';
 import { planSending, type SendingVerdict } from './plan-account.ts';
@@ -40,7 +40,7 @@ export interface SenderAccounts {
   /** Counts all of the recipients or none. `limits`: the organisation's. */
   count(mailboxId: number, count: RecipientCount, limits: SendingLimits): Promise<SendingVerdict>;
   /** References to the recipients outside this storage group that these reach by groups and forwardings. */
-  targetsOf(recipients: readonly string[]): readonly string[];
+  targetsOf(recipients: readonly string[]): Promise<readonly string[]>;
 }
 
 export function senderAccounts(port: ChangePort): SenderAccounts {
@@ -72,10 +72,10 @@ export function senderAccounts(port: ChangePort): SenderAccounts {
         if (facts.length > 0 && !(count.isTrial && verdict === 'allowed')) port.record(facts);
         return verdict;
       }),
-    targetsOf(recipients) {
+    async targetsOf(recipients) {
       const { queries } = port.state();
       const ids = recipients.flatMap((recipient) => mailboxFor(queries, recipient)?.id ?? []);
-      return recipientsOf(queries, ids)?.elsewhere ?? [];
+      return (await stepsInTurns(port, recipientsOf(queries, ids), DELIVERY_TURN.steps))?.elsewhere ?? [];
     },
   };
 }
