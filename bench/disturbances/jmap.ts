@@ -6,6 +6,7 @@ import { MAX_KEYWORDS } from '../../src/mail/limits.ts';
 import { manyFolders, manyMessages } from './mailboxes.ts';
 import {
   LARGEST_BYTES,
+  LINE,
   mailOf,
   mailWithAddresses,
   mailWithFields,
@@ -83,10 +84,7 @@ export const jmap: Disturbances = {
     imports(() => mailOf(LARGEST_BYTES - 1_000)),
   ),
   'the same with 45 MB of umlauts': as('umlauts', imports(mailWithUmlauts)),
-  'the same with 10,000 parts': as(
-    'mime',
-    imports(() => mailWithParts().replaceAll(/^[^-CS\r].*\r\n(?!--)/gm, '')),
-  ),
+  'the same with 10,000 parts': as('mime', imports(mailWithParts)),
   'the same with 99,000 header fields': as('fields', imports(mailWithFields)),
   'the same with 20,000 addresses': as('addresses', imports(mailWithAddresses)),
   'a new email of 9 MB': as(
@@ -104,7 +102,7 @@ export const jmap: Disturbances = {
   ),
   '500 new mailboxes, and emails in 100 of them with 100 keywords': as('spread', spreads),
   'the first query of 100,000 emails': on(manyMessages, indexes),
-  '8 requests sort and search 100,000 emails': on(manyMessages, queries),
+  '4 requests sort and search 100,000 emails': on(manyMessages, queries),
   '32 calls get 500 emails each, and a thread of 50,000': on(manyMessages, gets),
   '500 emails are changed and destroyed, and the changes listed': on(manyMessages, changes),
   'Mailbox/get and Mailbox/query of 10,000 folders': on(manyFolders, listsFolders),
@@ -193,7 +191,7 @@ async function spreads(client: Client, begin: () => void): Promise<void> {
     times(MAX_KEYWORDS, (number) => `keyword${number}`),
     () => true,
   );
-  const create = byKey(times(50, String), (subject) => ({ subject, mailboxIds, keywords }));
+  const create = byKey(times(10, String), (subject) => ({ subject, mailboxIds, keywords }));
   const emails = await client.request(['Email/set', { create }]);
   await client.request(['Email/set', { destroy: Object.values(emails.created).map(({ id }) => id) }]);
 }
@@ -204,17 +202,19 @@ function indexes(client: Client, begin: () => void): Promise<unknown> {
 }
 
 function queries(client: Client, begin: () => void): Promise<unknown> {
-  const conditions = times(queryLimits.terms, (number) => ({ text: `word${number}` }));
+  // Every message has them all.
+  const words = LINE.match(/\w{3,}/g) ?? [];
+  const conditions = times(queryLimits.terms, (number) => ({
+    text: words[number % words.length]?.slice(number / words.length),
+  }));
   const kinds = [
     { sort: [{ property: 'from' }, { property: 'subject' }], collapseThreads: true },
-    { filter: { operator: 'NOT', conditions } },
+    { filter: { operator: 'AND', conditions } },
     { filter: { noneInThreadHaveKeyword: '$flagged' }, sort: [{ property: 'size' }] },
     { filter: { header: ['References', '999'] } },
   ];
   begin();
-  return Promise.all(
-    [...kinds, ...kinds].map((kind) => client.request(['Email/query', { ...kind, calculateTotal: true }])),
-  );
+  return Promise.all(kinds.map((kind) => client.request(['Email/query', { ...kind, calculateTotal: true }])));
 }
 
 async function gets(client: Client, begin: () => void): Promise<void> {

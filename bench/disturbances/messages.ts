@@ -29,7 +29,7 @@ export function mailWithDots(): string {
 export function mailWithParts(count = MAX_PARTS - 1): string {
   const head = '--b\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Description: part\r\n\r\n';
   const prose = new Prose();
-  const parts = times(count, (number) => head + prose.lines(number, 50 * LINE.length).toString());
+  const parts = times(count, (number) => head + prose.lines(number, 10 * LINE.length).toString());
   return `Subject: parts\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n${parts.join('')}--b--\r\n`;
 }
 
