@@ -73,12 +73,10 @@ function parseJson(body: Buffer): unknown {
 /** Checks the limits before parsing: 10 MB of `{},` would allocate hundreds of megabytes, and block the process. */
 function checkShape(text: string): void {
   const { jsonDepth, jsonValues } = jmapLimits;
-  let [depth, values, isInString] = [0, 0, false];
+  let [depth, values] = [0, 0];
   for (let index = 0; index < text.length; index++) {
     const character = text[index];
-    if (character === '\\') index++;
-    else if (character === '"') isInString = !isInString;
-    else if (isInString) continue;
+    if (character === '"') index = endOfString(text, index);
     else if (character === ']' || character === '}') depth--;
     else if (character === ',') values++;
     else if (character === '[' || character === '{') [depth, values] = [depth + 1, values + 1];
@@ -87,4 +85,14 @@ function checkShape(text: string): void {
       throw new RequestError('limit', `Cannot accept the request: ${state}. Split it.`, 'maxSizeRequest');
     }
   }
+}
+
+/** The position of the closing quote: the first one that follows an even number of backslashes. */
+function endOfString(text: string, start: number): number {
+  for (let end = text.indexOf('"', start + 1); end >= 0; end = text.indexOf('"', end + 1)) {
+    let first = end;
+    while (text[first - 1] === '\\') first--;
+    if ((end - first) % 2 === 0) return end;
+  }
+  return text.length;
 }

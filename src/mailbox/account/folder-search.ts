@@ -43,8 +43,8 @@ async function matching(
   const { store, slice } = account;
   if (needsThreads(key)) await store.emailIndex.decideThreads(view.folder.mailboxId, slice);
   const index = await IndexedSearch.ask(store, view.folder.id, key);
-  const uids = index?.candidates(key, named) ?? named;
   slice.begin();
+  const uids = index === undefined ? named : await slice.through(index.candidates(key, named));
   const found = new Uint32Array(uids.length);
   let count = 0;
   const readsContent = needsContent(key);

@@ -9,14 +9,20 @@
  *   only punctuation                           messages are read as without the index
  *   messages that have just arrived            are read
  */
+
+import { type Steps, stepThrough } from '../../base/async/turns.ts';
 import { type ContentKey, contentKeys, type SearchKey, type TextKey } from '../../mail/search/search.ts';
+import { UidList } from '../../store/folders/uid-list.ts';
 import type { FolderMatches, TextMatches, TextQuery } from '../../store/index/content-index.ts';
 import type { MailQueries } from './mail-queries.ts';
 
+/** The lists are searched in place. Building sets for 64 texts in a large folder would block the thread. */
 interface Known {
-  readonly found: ReadonlySet<number>;
-  readonly open: ReadonlySet<number>;
+  readonly found: UidList;
+  readonly open: UidList;
 }
+
+const NONE = new Uint32Array();
 
 export class IndexedSearch {
   readonly #uidNext: number;
@@ -42,35 +48,37 @@ export class IndexedSearch {
   /** Whether the message matches the key, according to the index. Undefined if the message must be read. */
   tell(key: ContentKey, uid: number): boolean | undefined {
     const known = this.#known.get(key);
-    if (known === undefined || uid >= this.#uidNext || known.open.has(uid)) return undefined;
-    return known.found.has(uid);
+    if (known === undefined || uid >= this.#uidNext || has(known.open, uid)) return undefined;
+    return has(known.found, uid);
   }
 
   /** The subset of `uids` that may match. Not even the rows of the others need to be read. */
-  candidates(key: SearchKey, uids: Uint32Array): Uint32Array {
-    const possible = this.#possible(key);
-    if (possible === undefined) return uids;
-    return uids.filter((uid) => uid >= this.#uidNext || possible.has(uid));
+  *candidates(key: SearchKey, uids: Uint32Array): Steps<Uint32Array> {
+    const mayMatch = this.#testFor(key);
+    if (mayMatch === undefined) return uids;
+    const kept = new Uint32Array(uids.length);
+    let count = 0;
+    yield* stepThrough(uids.length, (from, to) => {
+      for (const uid of uids.subarray(from, to)) if (uid >= this.#uidNext || mayMatch(uid)) kept[count++] = uid;
+    });
+    return kept.subarray(0, count);
   }
 
-  /** The UIDs that may match, or undefined for all. The recursion is bounded by the key's depth (mail/limits.ts). */
-  #possible(key: SearchKey): ReadonlySet<number> | undefined {
+  /** Undefined if all UIDs may match. The recursion is bounded by the key's depth (mail/limits.ts). */
+  #testFor(key: SearchKey): ((uid: number) => boolean) | undefined {
     if ('text' in key) {
       const known = this.#known.get(key);
-      return known && (known.open.size === 0 ? known.found : known.found.union(known.open));
+      return known && ((uid) => has(known.found, uid) || has(known.open, uid));
     }
     if (!('children' in key)) return undefined;
-    const sets = key.children.map((child) => this.#possible(child));
-    if (key.key === 'and') return sets.reduce(both, undefined);
-    return sets.reduce<ReadonlySet<number> | undefined>((all, set) => set && all?.union(set), new Set());
+    const tests = key.children.flatMap((child) => this.#testFor(child) ?? []);
+    if (key.key === 'and') return tests.length === 0 ? undefined : (uid) => tests.every((test) => test(uid));
+    return tests.length < key.children.length ? undefined : (uid) => tests.some((test) => test(uid));
   }
 }
 
-function both(
-  one: ReadonlySet<number> | undefined,
-  other: ReadonlySet<number> | undefined,
-): ReadonlySet<number> | undefined {
-  return one && other ? one.intersection(other) : (one ?? other);
+function has(list: UidList, uid: number): boolean {
+  return list.sequenceOf(uid) !== undefined;
 }
 
 /** For HEADER, the index is asked about all fields, so the named field must still be checked in the message. */
@@ -79,5 +87,5 @@ function questionOf(key: TextKey): TextQuery {
 }
 
 function knownOf(response: TextMatches | undefined): Known {
-  return { found: new Set(response?.found), open: new Set(response?.open) };
+  return { found: new UidList(response?.found ?? NONE), open: new UidList(response?.open ?? NONE) };
 }
