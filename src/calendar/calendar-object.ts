@@ -1,7 +1,17 @@
 /** A calendar object resource (RFC 4791 4.1): one event, task or journal entry with its overrides. */
 import ICAL from 'ical.js';
-import { parseJcal, printJcal } from './content-lines.ts';
-import { type Jcal, jcalOf, keywordOf, parameterOf, propertiesOf, propertyOf, refusal, textOf } from './jcal.ts';
+import { type Packer, parseJcal, printJcal } from './content-lines.ts';
+import {
+  type Jcal,
+  jcalOf,
+  keywordOf,
+  packedIn,
+  parameterOf,
+  propertiesOf,
+  propertyOf,
+  refusal,
+  textOf,
+} from './jcal.ts';
 import { calendarLimits } from './limits.ts';
 import { Series } from './series.ts';
 import { resolveZone } from './zones.ts';
@@ -30,7 +40,8 @@ function checkComponent(component: Jcal, method: string | undefined): void {
   const name = component[0].toUpperCase();
   const repeated = SINGLE_PROPERTIES.find((property) => propertiesOf(component, property).length > 1);
   if (repeated !== undefined) throw refusal(`a ${name} has more than one ${repeated.toUpperCase()}`);
-  if (propertiesOf(component, 'attendee').length > calendarLimits.attendees)
+  const counts = propertiesOf(component, 'attendee').map((property) => packedIn(property)?.lines.length ?? 1);
+  if (counts.reduce((sum, count) => sum + count, 0) > calendarLimits.attendees)
     throw refusal(`it has more than ${calendarLimits.attendees} attendees`, 'max-attendees-per-instance');
   if (propertiesOf(component, 'rrule').length > calendarLimits.rules)
     throw refusal(`it has more than ${calendarLimits.rules} RRULEs`, 'max-instances');
@@ -82,8 +93,11 @@ function uidOf(components: readonly ICAL.Component[]): string {
  * Throws a Problem whose code is the CalDAV precondition. `allowMethod` is for scheduling messages, which are not
  * stored as they are: their control characters become spaces.
  */
-export function parseCalendarObject(text: string, { allowMethod = false } = {}): CalendarObject {
-  const calendar = parseJcal(text, allowMethod);
+export function parseCalendarObject(
+  text: string,
+  { allowMethod = false, packer }: { allowMethod?: boolean; packer?: Packer } = {},
+): CalendarObject {
+  const calendar = parseJcal(text, allowMethod, packer);
   if (keywordOf(calendar, 'version') === '1.0') throw refusal('it is vCalendar 1.0, not iCalendar 2.0');
   const method = keywordOf(calendar, 'method');
   if (method !== undefined && !allowMethod) throw notOneResource('a stored object must not have a METHOD');

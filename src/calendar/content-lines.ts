@@ -3,7 +3,7 @@
  * because ical.js has no bounds, accepts any END for any BEGIN, and folds at 76 octets.
  */
 import ICAL from 'ical.js';
-import { type Jcal, type JcalProperty, refusal } from './jcal.ts';
+import { type Jcal, type JcalProperty, type PackedLines, packedIn, refusal } from './jcal.ts';
 import { calendarLimits } from './limits.ts';
 import { parseDuration, parseWall } from './wall-time.ts';
 
@@ -17,13 +17,32 @@ export interface Line {
   readonly number: number;
   /** The first physical line is empty, so any text is a continuation whose own line was lost. */
   readonly startsBlank?: boolean;
+  /** It stands for these lines, and has no text. */
+  readonly run?: PackedRun;
 }
 
+/** Lines that are parsed already, and their extent in the text. */
+export interface PackedRun {
+  readonly packed: PackedLines;
+  readonly characters: number;
+  readonly physicalLines: number;
+  readonly separators: number;
+}
+
+/** Returns the run that starts at this position of the text, if there is one. */
+export type Packer = (position: number) => PackedRun | undefined;
+
 /** Accepts LF and a byte order mark. A line that is longer than any object is cut, which keeps each step short. */
-export function* unfoldedLines(text: string): Generator<Line> {
+export function* unfoldedLines(text: string, packer?: Packer): Generator<Line> {
   let position = text.startsWith('\ufeff') ? 1 : 0;
   for (let next = 1; position < text.length; ) {
     const [number, first] = [next, position];
+    const run = packer?.(position);
+    if (run !== undefined) {
+      [position, next] = [position + run.characters, next + run.physicalLines];
+      yield { text: '', number, run };
+      continue;
+    }
     let line = '';
     do {
       const found = text.indexOf('\n', position);
@@ -152,7 +171,7 @@ function addProperty(component: Jcal, { text, number }: Line): void {
   if (isValid) component[1].push(property);
 }
 
-function countSeparators(line: string): number {
+export function countSeparators(line: string): number {
   let count = 0;
   for (let index = 1; index < line.length; index++)
     if ((line[index] === ',' || line[index] === ';') && line[index - 1] !== '\\') count++;
@@ -171,20 +190,24 @@ function crossBoundary(open: Jcal[], { isBegin, name }: { isBegin: boolean; name
 }
 
 /** Parses one VCALENDAR. With `replacesControls`, control characters become spaces instead of causing an error. */
-export function parseJcal(text: string, replacesControls = false): Jcal {
+export function parseJcal(text: string, replacesControls = false, packer?: Packer): Jcal {
   const tooLarge = (what: string) => refusal(`it has more than ${what}`, 'max-resource-size');
   if (Buffer.byteLength(text) > calendarLimits.objectBytes) throw tooLarge(`${calendarLimits.objectBytes} bytes`);
   const top: Jcal = ['', [], []];
   const open = [top];
   let [lines, separators] = [0, 0];
-  for (const { text: raw, number } of unfoldedLines(text)) {
-    if (++lines > calendarLimits.lines) throw tooLarge(`${calendarLimits.lines} lines`);
+  // Only the lines of the calendar's own components are packed, and not those of alarms.
+  const packerOfParts: Packer = (position) => (open.length === 3 ? packer?.(position) : undefined);
+  for (const { text: raw, number, run } of unfoldedLines(text, packerOfParts)) {
+    lines += run?.packed.lines.length ?? 1;
+    if (lines > calendarLimits.lines) throw tooLarge(`${calendarLimits.lines} lines`);
     const line = { text: raw.replace(CONTROL_CHARACTERS, ' '), number };
     if (line.text !== raw && !replacesControls) throw refusal(`line ${number} has a control character`);
-    separators += countSeparators(line.text);
+    separators += run?.separators ?? countSeparators(line.text);
     if (separators > calendarLimits.separators) throw tooLarge(`${calendarLimits.separators} parameters and values`);
     const boundary = boundaryOf(line.text);
     if (boundary !== undefined) crossBoundary(open, boundary, number);
+    else if (run !== undefined) open.at(-1)?.[1].push(run.packed.asProperty());
     else if (line.text.trim() !== '') addProperty(open.at(-1) ?? top, line);
   }
   if (open.length > 1) throw refusal(`END:${open.at(-1)?.[0].toUpperCase()} is missing`);
@@ -202,7 +225,7 @@ export function propertyLine(property: JcalProperty): string {
 }
 
 export function printProperties(properties: readonly JcalProperty[]): string {
-  return properties.map((property) => foldLine(propertyLine(property))).join('');
+  return properties.map((property) => packedIn(property)?.text ?? foldLine(propertyLine(property))).join('');
 }
 
 export function printJcal([name, properties, components]: Jcal): string {

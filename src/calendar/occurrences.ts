@@ -4,7 +4,7 @@ import { Problem } from '../base/problem.ts';
 import { tooManyInstances } from './budget.ts';
 import type { CalendarObject } from './calendar-object.ts';
 import type { TimeRange } from './filter-schema.ts';
-import { type JcalProperty, jcalOf, propertyOf } from './jcal.ts';
+import { deepCopy, type JcalProperty, jcalOf, propertyOf } from './jcal.ts';
 import { calendarLimits } from './limits.ts';
 import { type Occurrence, Series } from './series.ts';
 import { endNameOf, spanOf, timingOf } from './timing.ts';
@@ -82,7 +82,7 @@ export function overrideFor(
   const model = master && (propertyOf(master, 'dtstart') ?? propertyOf(master, 'due'));
   if (occurrence === undefined || model === undefined)
     throw new Problem('no-such-occurrence', 'Cannot find the occurrence: the series has changed. Reload the calendar.');
-  const [name, properties, children] = structuredClone(jcalOf(occurrence.component));
+  const [name, properties, children] = deepCopy(jcalOf(occurrence.component));
   const kept = properties.filter(([key]) => !SERIES_PROPERTIES.has(key) && !SPAN_PROPERTIES.has(key));
   const id = propertyLike(model, object.root, 'recurrence-id', recurrenceIdMs);
   return new ICAL.Component([name, [...kept, id, ...spanProperties(occurrence, object.root)], children]);

@@ -13,7 +13,6 @@ export class DavService {
   );
   readonly #ports: DavPorts;
   #served: Served | undefined;
-  #workers: readonly (PendingWorker | CheckWorker)[] = [];
 
   constructor(ports: DavPorts) {
     this.#ports = ports;
@@ -22,11 +21,10 @@ export class DavService {
   /** Starts serving from `store`. Pass undefined when the copy stops serving. */
   serve(store: MailStore | undefined): void {
     if (this.#served?.store === store) return;
-    for (const worker of this.#workers) worker.close();
     const served = store && { ...this.#ports, store, writers: store.collections.writers };
     this.#served = served;
-    this.#workers = served ? [new PendingWorker(served), new CheckWorker(served)] : [];
     if (served === undefined) return;
+    served.store.background.add(...new PendingWorker(served).jobs(), new CheckWorker(served));
     served.store.collections.collides = async (...booking) =>
       (await import('./scheduling/room-bookings.ts')).collides(served, ...booking);
     served.store.collections.planReturn = async (returning) =>

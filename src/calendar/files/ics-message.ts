@@ -7,21 +7,26 @@ import { completeOverrides, FileZoneTable, isFromOutlook } from './ics-objects.t
 
 /** Throws the Problem of `parseCalendarObject` for the text as it is, if no repair helps. */
 export function parseMessageObject(text: string): CalendarObject {
-  const plain = tryParse(text);
+  return parseCalendarObject(repairMessage(text), { allowMethod: true });
+}
+
+/** Returns the text as it is if it needs no repair, or if none helps. */
+export function repairMessage(text: string): string {
   const read = text.length <= calendarLimits.objectBytes ? readMessage(text) : undefined;
   const repaired = read?.zones.print(read.blocks, { header: read.header });
   // Line repair is a heuristic, so a valid message keeps its text unless that text would be misread.
-  if (plain && !read?.isCompleted && !repaired?.isRewritten) return plain;
-  const withOwnZones = () => read && tryParse(read.zones.print(read.blocks, { ...read, prefersOwnZones: true }).text);
-  const found = (repaired && tryParse(repaired.text)) ?? withOwnZones() ?? plain;
-  return found ?? parseCalendarObject(text, { allowMethod: true });
+  if (!read || !repaired || (!read.isCompleted && !repaired.isRewritten && isValid(text))) return text;
+  if (isValid(repaired.text)) return repaired.text;
+  const withOwnZones = read.zones.print(read.blocks, { ...read, prefersOwnZones: true }).text;
+  return isValid(withOwnZones) ? withOwnZones : text;
 }
 
-function tryParse(text: string): CalendarObject | undefined {
+function isValid(text: string): boolean {
   try {
-    return parseCalendarObject(text, { allowMethod: true });
+    parseCalendarObject(text, { allowMethod: true });
+    return true;
   } catch (error) {
-    if (isProblem(error)) return undefined;
+    if (isProblem(error)) return false;
     throw error;
   }
 }

@@ -2,17 +2,19 @@
  * The attendee's side of comparing two copies of a meeting (shared-state.ts): which answers she reports, and how her
  * copy adopts the organiser's times, cancellations and answers. Her text, her alarms and her deletions are kept.
  */
+import type { Steps } from '../../base/async/turns.ts';
 import { type Jcal, type JcalProperty, parameterOf, propertyOf } from '../jcal.ts';
 import { exclude, LEFT, REMOVED, removedIn } from './attendee-copy.ts';
 import { MASTER, Meeting, type Parts } from './meeting.ts';
-import { ASKED, linesByAddress, scheduledSequenceOf } from './organiser-copy.ts';
+import { ASKED, scheduledSequenceOf } from './organiser-copy.ts';
 import {
   addressOf,
   answerIn,
   answerOf,
   attendeeIn,
-  attendeesOf,
   isCancelled,
+  linesOf,
+  listedIn,
   pick,
   SERIES_PROPERTIES,
   sequenceOf,
@@ -20,6 +22,8 @@ import {
   setParameter,
   setSequence,
   setText,
+  shortened,
+  snapshotOf,
   TIME_PROPERTIES,
   UNANSWERED,
 } from './parts.ts';
@@ -54,10 +58,12 @@ export function answersOf({ parts, master }: Meeting, self: string, isDeleted: b
 }
 
 /** Updates the attendee's copy, and may modify `hers`. `state` is undefined if she is no longer invited to any part. */
-export function follow(hers: Meeting, state: Meeting | undefined, follower: Follower): Followed {
+export function* follow(hers: Meeting, state: Meeting | undefined, follower: Follower): Steps<Followed> {
   const before = outlineKey(hers, follower.self);
-  const meeting = state ? followOccurrences(followSeries(hers, state, follower), state, follower) : hers;
+  yield;
+  const meeting = state ? yield* followOccurrences(followSeries(hers, state, follower), state, follower) : hers;
   if (state === undefined) for (const part of hers.parts.values()) setText(part, 'status', 'CANCELLED');
+  yield;
   return { meeting, isRevised: outlineKey(meeting, follower.self) !== before };
 }
 
@@ -92,26 +98,28 @@ function followSeries(hers: Meeting, state: Meeting, follower: Follower): Meetin
   return printed(hers, state, [master, ...overrides.map(([, part]) => part)]);
 }
 
-function followOccurrences(hers: Meeting, state: Meeting, follower: Follower): Meeting {
-  const parts: Parts = new Map(hers.parts);
+function* followOccurrences(hers: Meeting, state: Meeting, follower: Follower): Steps<Meeting> {
+  const changed: Parts = new Map();
   const returned = new Set<number>();
   const toggled = hers.exclusions.symmetricDifference(state.exclusions);
   for (const id of new Set([...hers.parts.keys(), ...state.parts.keys(), ...toggled])) {
+    yield;
     const [held, wanted] = [hers.at(id), state.at(id)];
     if (id === MASTER || (!wanted && (!held || isCancelled(held)))) continue;
     const isRemoved = answerIn(wanted, follower.self) === 'DECLINED' || (!follower.takesAnswers && hers.master);
     if (held === undefined && isRemoved) continue;
-    const before = JSON.stringify(held);
+    const before = held && snapshotOf([held]);
     const part = followOccurrence({ hers, held }, { state, wanted }, follower);
-    if (JSON.stringify(part) !== before) parts.set(id, part);
+    if (snapshotOf([part]) !== before) changed.set(id, part);
     if (hers.exclusions.has(id)) returned.add(id);
   }
+  if (changed.size + returned.size === 0) return hers;
   if (hers.master && returned.size > 0) {
     const excluded = hers.exclusions.difference(returned);
     hers.master[1] = hers.master[1].filter(([name]) => name !== 'exdate');
     exclude(hers, hers.master, excluded);
   }
-  return printed(hers, state, parts.values());
+  return printed(hers, state, new Map([...hers.parts, ...changed]).values());
 }
 
 function followOccurrence(
@@ -120,8 +128,9 @@ function followOccurrence(
   follower: Follower,
 ): Jcal {
   if (wanted === undefined) {
-    setText(held as Jcal, 'status', 'CANCELLED');
-    return held as Jcal;
+    const part = shortened(held as Jcal, follower.self);
+    setText(part, 'status', 'CANCELLED');
+    return part;
   }
   const isSameTime = held !== undefined && hers.timeKey(held) === state.timeKey(wanted);
   const isCurrent = isSameTime && !isCancelled(held);
@@ -142,12 +151,17 @@ function withScheduleOf(wanted: Jcal, held: Jcal, isMoved: boolean, self: string
 
 /** Modifies `part`. New attendees are added only by mail. */
 function takeAnswersOf(wanted: Jcal, part: Jcal, { self, takesAnswers }: Follower): void {
-  const given = linesByAddress(wanted);
-  for (const line of attendeesOf(part)) {
-    const source = given.get(addressOf(line));
-    const isTaken = addressOf(line) !== self || (takesAnswers && source?.[1]['partstat'] !== undefined);
-    if (source && isTaken && answerOf(source) !== answerOf(line)) setParameter(line, 'partstat', answerOf(source));
-  }
+  const given = new Map(listedIn(wanted).map(({ address, property }) => [address, property]));
+  if (!takesAnswers || given.get(self)?.[1]['partstat'] === undefined) given.delete(self);
+  const differs = (address: string, line: JcalProperty): boolean =>
+    given.has(address) && answerOf(given.get(address)) !== answerOf(line);
+  const outdated = new Set(
+    listedIn(part)
+      .filter(({ address, property }) => differs(address, property))
+      .map(({ address }) => address),
+  );
+  for (const line of linesOf(part, (address) => outdated.has(address)))
+    setParameter(line, 'partstat', answerOf(given.get(addressOf(line))));
   // Her replies count only within this SEQUENCE range. A higher one than needed would outdate mail in transit.
   if (sequenceOf(part) >= scheduledSequenceOf(wanted) && sequenceOf(part) <= sequenceOf(wanted)) return;
   setSequence(part, sequenceOf(wanted));

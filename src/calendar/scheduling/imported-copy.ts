@@ -16,11 +16,13 @@ import {
   attendeesOf,
   compareVersions,
   isCancelled,
+  linesOf,
   sequenceOf,
   setAnswer,
   setParameter,
   setSequence,
   setText,
+  snapshotOf,
   stampOf,
   UNANSWERED,
 } from './parts.ts';
@@ -39,7 +41,7 @@ export function latestStampOf({ parts }: Meeting): number {
 /** The reader of an Outlook file adds the owner if it cannot find her, but she may be listed by an alias. */
 export function joinOwnLines({ parts }: Meeting, isOwn: (address: string) => boolean): void {
   for (const part of parts.values()) {
-    const own = attendeesOf(part).filter((line) => isOwn(addressOf(line)));
+    const own = linesOf(part, isOwn);
     const [added, listed] = [own.find((line) => line[1][INDIRECT]), own.find((line) => !line[1][INDIRECT])];
     if (added === undefined || listed === undefined) continue;
     setAnswer(part, addressOf(listed), answerOf(added));
@@ -65,9 +67,9 @@ export function confirmAnswers(meeting: Meeting, stored: Meeting | undefined, is
 
 /** Resets a room's declines, so that a repeated import asks it again. */
 export function reopenRefusals({ parts }: Meeting, room: string): void {
-  for (const line of parts.values().flatMap(attendeesOf)) {
+  for (const line of parts.values().flatMap((part) => linesOf(part, (address) => address === room))) {
     const isOfImport = repliedMsOf(line) > 0 && isImportStamp(repliedMsOf(line));
-    if (addressOf(line) === room && isOfImport && answerOf(line) === 'DECLINED') line[1]['partstat'] = UNANSWERED;
+    if (isOfImport && answerOf(line) === 'DECLINED') line[1]['partstat'] = UNANSWERED;
   }
 }
 
@@ -123,7 +125,7 @@ export function takeOwnAnswers(stored: Meeting, storedSelf: string, file: Meetin
  * its SEQUENCE, so the attendee's parts get the organiser's SEQUENCE if the time is the same. False if nothing changed.
  */
 export function alignSequences(hers: Meeting, organisers: Meeting): boolean {
-  const before = JSON.stringify([...hers.parts]);
+  const before = snapshotOf(hers.parts.values());
   const wantedFor = (id: number, part = hers.parts.get(id)): number | undefined => {
     const given = organisers.at(id);
     return given && (!part || organisers.timeKey(given) === hers.timeKey(part)) ? sequenceOf(given) : undefined;
@@ -131,5 +133,5 @@ export function alignSequences(hers: Meeting, organisers: Meeting): boolean {
   for (const [id, part] of hers.parts) setSequence(part, wantedFor(id) ?? sequenceOf(part));
   const removed = [...removedIn(hers.master)].map(([id, sequence]) => `${id}:${wantedFor(id) ?? sequence}`);
   if (hers.master && removed.length > 0) setText(hers.master, REMOVED, removed.join(' '));
-  return JSON.stringify([...hers.parts]) !== before;
+  return snapshotOf(hers.parts.values()) !== before;
 }

@@ -10,7 +10,6 @@ import { isAskedAgain } from './organiser-copy.ts';
 import {
   answerIn,
   attendeeIn,
-  attendeesOf,
   compareVersions,
   INTERNAL,
   isCancelled,
@@ -21,6 +20,7 @@ import {
   setProperty,
   setSequence,
   setText,
+  shortened,
   stampOf,
   UNANSWERED,
 } from './parts.ts';
@@ -127,7 +127,8 @@ export function applyCancel(stored: Meeting | undefined, message: Meeting, self:
     if (order < 0 || (order === 0 && isCancelled(earlier))) continue;
     // A calendar cannot hold a master without DTSTART. The overrides carry the version then.
     if (earlier !== undefined || id !== MASTER || stored === undefined || propertyOf(given, 'dtstart')) {
-      const part = earlier ?? herCopyOf(given, undefined, self);
+      const whole = earlier ?? herCopyOf(given, undefined, self);
+      const part = id === MASTER ? whole : shortened(whole, self);
       const recurrenceId = propertyOf(given, 'recurrence-id');
       if (recurrenceId?.[1]['range']) setProperty(part, recurrenceId);
       cancel(id, part, given, Math.max(sequenceOf(given), sequenceOf(part)));
@@ -145,5 +146,5 @@ export function applyCancel(stored: Meeting | undefined, message: Meeting, self:
 function isForOthers(given: Jcal, stored: Jcal | undefined, self: string): boolean {
   const line = attendeeIn(stored, self);
   const isDirect = line !== undefined && !line[1][INDIRECT] && !line[1]['member'];
-  return isDirect && !isCancelled(given) && attendeesOf(given).length > 0 && !attendeeIn(given, self);
+  return isDirect && !isCancelled(given) && propertyOf(given, 'attendee') !== undefined && !attendeeIn(given, self);
 }

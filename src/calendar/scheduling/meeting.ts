@@ -1,18 +1,21 @@
 /** An event or task as scheduling sees it: its parts by RECURRENCE-ID, and the occurrences that its series implies. */
 import ICAL from 'ical.js';
+import { BoundedMap } from '../../base/bounded-map.ts';
 import { isProblem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { tooManyInstances } from '../budget.ts';
-import { type CalendarObject, parseCalendarObject } from '../calendar-object.ts';
+import type { CalendarObject } from '../calendar-object.ts';
 import { CALENDAR_HEADER, printJcal } from '../content-lines.ts';
-import { type Jcal, type JcalProperty, jcalOf, parameterOf, propertiesOf, textOf } from '../jcal.ts';
+import { repairMessage } from '../files/ics-message.ts';
+import { type Jcal, type JcalProperty, jcalOf, packedIn, parameterOf, propertiesOf, textOf } from '../jcal.ts';
 import { overrideFor } from '../occurrences.ts';
 import { Series } from '../series.ts';
 import { summarise } from '../summary.ts';
 import { spanOf, timingOf } from '../timing.ts';
 import { instantOfTime, UTC, vtimezoneOf } from '../zones.ts';
 import { meetingLimits } from './limits.ts';
-import { addressOf, attendeesOf } from './parts.ts';
+import { parsePacked } from './packed-attendees.ts';
+import { addressOf, listedIn } from './parts.ts';
 
 /** The id of the part without a RECURRENCE-ID. Any other id is an `Occurrence.recurrenceIdMs`. */
 export const MASTER = Number.NEGATIVE_INFINITY;
@@ -26,6 +29,8 @@ export interface Message {
   /** True for a REQUEST to attendees who have already received one. */
   readonly isUpdate?: boolean;
 }
+
+const repairedMessages = new BoundedMap<string, string>(meetingLimits.cachedMessages);
 
 export class Meeting {
   readonly object: CalendarObject;
@@ -48,7 +53,14 @@ export class Meeting {
   }
 
   static parse(text: string): Meeting {
-    return new Meeting(parseCalendarObject(text, { allowMethod: true }));
+    return new Meeting(parsePacked(text, { allowMethod: true }));
+  }
+
+  /** Parses the calendar part of a mail. It is repaired once for all its recipients. */
+  static parseMessage(text: string): Meeting {
+    const repaired = repairedMessages.get(text) ?? repairMessage(text);
+    repairedMessages.set(text, repaired);
+    return Meeting.parse(repaired);
   }
 
   get master(): Jcal | undefined {
@@ -61,7 +73,10 @@ export class Meeting {
   }
 
   get organiserLine(): JcalProperty | undefined {
-    return [...this.parts.values()].flatMap((part) => propertiesOf(part, 'organizer'))[0];
+    return this.parts
+      .values()
+      .flatMap((part) => propertiesOf(part, 'organizer'))
+      .next().value;
   }
 
   get organiser(): string | undefined {
@@ -73,7 +88,9 @@ export class Meeting {
   }
 
   get attendees(): string[] {
-    return [...new Set(this.parts.values().flatMap((part) => attendeesOf(part).map(addressOf)))];
+    const addresses = new Set<string>();
+    for (const part of this.parts.values()) for (const { address } of listedIn(part)) addresses.add(address);
+    return [...addresses];
   }
 
   /** The ids that the series' EXDATEs name. */
@@ -142,7 +159,8 @@ export class Meeting {
     if (id === MASTER || this.master === undefined) return undefined;
     try {
       const part = jcalOf(overrideFor(this.object, id, series));
-      this.#derivedCharacters += JSON.stringify(part).length;
+      const lengthOf = (line: JcalProperty) => (packedIn(line)?.text ?? JSON.stringify(line)).length;
+      this.#derivedCharacters += part[1].reduce((sum, line) => sum + lengthOf(line), JSON.stringify(part[2]).length);
       if (this.#derivedCharacters <= meetingLimits.derivedCharacters) return part;
       throw tooManyInstances('too many of its occurrences change at once');
     } catch (error) {

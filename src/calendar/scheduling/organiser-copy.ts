@@ -2,7 +2,8 @@
  * Completes what the organiser's client has written (RFC 6638 3.2.1). Answers and the order of versions belong to the
  * server, so a client that has not seen the latest replies loses none of them (3.2.10).
  */
-import { type Jcal, type JcalProperty, parameterOf, propertyOf, textOf } from '../jcal.ts';
+import type { Steps } from '../../base/async/turns.ts';
+import { deepCopy, type Jcal, type JcalProperty, parameterOf, propertyOf, textOf } from '../jcal.ts';
 import { MASTER, type Meeting } from './meeting.ts';
 import {
   addressOf,
@@ -54,7 +55,8 @@ export function linesByAddress(part: Jcal | undefined): Map<string, JcalProperty
 
 /** Whether she takes part only as a member of one of these attendees. */
 export function isMemberOf(line: JcalProperty, attendees: ReadonlyMap<string, unknown>): boolean {
-  const groups = [line[1]['member'] ?? []].flat().map(addressOf);
+  if (line[1]['member'] === undefined) return false;
+  const groups = [line[1]['member']].flat().map(addressOf);
   return groups.some((group) => group !== addressOf(line) && group.includes('@') && attendees.has(group));
 }
 
@@ -69,7 +71,11 @@ export interface OrganiserWrite {
 }
 
 /** Edits `after`. */
-export function completeOrganiserCopy(before: Meeting | undefined, after: Meeting, write: OrganiserWrite): void {
+export function* completeOrganiserCopy(
+  before: Meeting | undefined,
+  after: Meeting,
+  write: OrganiserWrite,
+): Steps<void> {
   const { own, lowestSequence } = write;
   const changesExclusions = before !== undefined && before.exclusions.symmetricDifference(after.exclusions).size > 0;
   for (const [id, part] of after.parts) {
@@ -87,6 +93,7 @@ export function completeOrganiserCopy(before: Meeting | undefined, after: Meetin
     const asking = { partstat: UNANSWERED, rsvp: 'TRUE', 'schedule-force-send': 'REQUEST' };
     for (const line of asked) Object.assign(line[1], asking, { [ASKED]: String(sequenceOf(part)) });
     setScheduledSequence(part, isNew ? sequenceOf(part) : scheduledSequenceOf(earlier));
+    yield;
   }
   if (before !== undefined) keepAnsweredOccurrences(before, after, own);
 }
@@ -127,11 +134,13 @@ function linesAskedAgain(part: Jcal, earlier: Jcal, { own, isCurrent }: Organise
 function keepAnswers(part: Jcal, earlier: Jcal | undefined, isNew: boolean, own: ReadonlySet<string>): void {
   const [known, given] = [linesByAddress(earlier), linesByAddress(part)];
   // A group's members are added by their replies, and leave with the group.
+  const leaving = new Set<JcalProperty | undefined>();
   for (const [address, line] of known) {
     if (!line[1][REPLIED] || !isMemberOf(line, known)) continue;
-    if (!isMemberOf(line, given)) part[1] = part[1].filter((each) => each !== given.get(address) || !each[1]['member']);
-    else if (!given.has(address)) part[1].push(structuredClone(line));
+    if (!isMemberOf(line, given)) leaving.add(given.get(address));
+    else if (!given.has(address)) part[1].push(deepCopy(line));
   }
+  part[1] = part[1].filter((each) => !leaving.has(each) || !each[1]['member']);
   for (const line of attendeesOf(part)) {
     if (own.has(addressOf(line)) || !isServerScheduled(line)) continue;
     const stored = known.get(addressOf(line));

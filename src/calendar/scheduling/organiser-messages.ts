@@ -1,21 +1,25 @@
 /** Decides which attendee gets which REQUEST or CANCEL when the organiser changes a meeting (RFC 6638 3.2.1). */
+import type { Steps } from '../../base/async/turns.ts';
 import { type Jcal, parameterOf, propertiesOf, propertyOf, refusal } from '../jcal.ts';
 import { propertyLike } from '../zones.ts';
 import { meetingLimits as limits } from './limits.ts';
 import { MASTER, type Meeting, type Message } from './meeting.ts';
-import { isMemberOf, linesByAddress } from './organiser-copy.ts';
+import { isMemberOf } from './organiser-copy.ts';
 import {
   addressOf,
   attendeesOf,
   isCancelled,
   isMailAddress,
   isServerScheduled,
+  linesOf,
+  listedIn,
   publicPart,
   sequenceOf,
   setParameter,
   setSequence,
   setText,
   textKey,
+  withOnly,
 } from './parts.ts';
 
 /**
@@ -46,18 +50,22 @@ interface Slot {
 
 /** The attendees of a part to whom the server sends. */
 export function recipientsOf(part: Jcal | undefined, own: ReadonlySet<string>): Set<string> {
-  const lines = linesByAddress(part);
-  const direct = lines.values().filter((line) => isServerScheduled(line) && !isMemberOf(line, lines));
-  return new Set(direct.map(addressOf).filter((address) => !own.has(address)));
+  const lines = new Map(part && listedIn(part).map(({ address, property }) => [address, property]));
+  const direct = lines.entries().filter(([, line]) => isServerScheduled(line) && !isMemberOf(line, lines));
+  return new Set(direct.map(([address]) => address).filter((address) => !own.has(address)));
 }
 
 /** Returns cancellations first, and records the SCHEDULE-STATUS in `after`. Problem('max-attendees-per-instance') */
-export function organiserMessages(
+export function* organiserMessages(
   before: Meeting | undefined,
   after: Meeting | undefined,
   own: ReadonlySet<string>,
-): Message[] {
-  const slots = slotsOf(before, after, own);
+): Steps<Message[]> {
+  const slots: Slot[] = [];
+  for (const slot of slotsOf(before, after, own)) {
+    slots.push(slot);
+    yield;
+  }
   const addresses = new Set(slots.flatMap(({ had, has }) => [...had, ...has]));
   // Only the attendees of `after` count, so that an imported meeting above the limit can still be deleted.
   if (new Set(slots.flatMap(({ has }) => [...has])).size > limits.recipients)
@@ -76,20 +84,22 @@ export function organiserMessages(
     const recipients = group.map(({ address }) => address);
     const parts = group[0]?.cancelled.map((slot) => cancellation(slot, new Set(recipients))) ?? [];
     messages.push({ method: 'CANCEL', recipients, parts });
+    yield;
   }
   for (const group of requests.values()) {
     const { requested = [], isUpdate = false } = group[0] ?? {};
     const parts = after ? requestedParts(after, new Set(requested.map(({ id }) => id))) : [];
     messages.push({ method: 'REQUEST', recipients: group.map(({ address }) => address), parts, isUpdate });
+    yield;
   }
   noteStatus(after, addresses, new Set([...requests.values()].flat().map(({ address }) => address)));
   return messages;
 }
 
-function slotsOf(before: Meeting | undefined, after: Meeting | undefined, own: ReadonlySet<string>): Slot[] {
+function slotsOf(before: Meeting | undefined, after: Meeting | undefined, own: ReadonlySet<string>): Iterable<Slot> {
   const toggled = before && after ? before.exclusions.symmetricDifference(after.exclusions) : [];
   const ids = new Set([MASTER, ...(after?.parts.keys() ?? []), ...(before?.parts.keys() ?? []), ...toggled]);
-  return [...ids].map((id) => {
+  return ids.values().map((id) => {
     const [earlier, part] = [before, after].map((meeting) => {
       const found = isCancelled(meeting?.master) ? undefined : meeting?.at(id);
       return isCancelled(found) ? undefined : found;
@@ -134,9 +144,11 @@ function takeForced(after: Meeting | undefined): Set<string> {
   return new Set(forced.map(addressOf));
 }
 
-/** The series excludes the occurrences to which the recipients are not invited. */
-export function requestedParts(after: Meeting, ids: ReadonlySet<number>): Jcal[] {
-  const parts = [...after.parts].filter(([id]) => ids.has(id)).map(([, part]) => publicPart(part));
+/** The series excludes the occurrences to which the recipients are not invited. `only`: the one listed attendee. */
+export function requestedParts(after: Meeting, ids: ReadonlySet<number>, only?: string): Jcal[] {
+  const parts = [...after.parts]
+    .filter(([id]) => ids.has(id))
+    .map(([, part]) => publicPart(only === undefined ? part : withOnly(part, only)));
   const [master] = ids.has(MASTER) ? parts : [];
   const start = master && (propertyOf(master, 'dtstart') ?? propertyOf(master, 'due'));
   for (const id of after.parts.keys())
@@ -149,10 +161,10 @@ function cancellation({ earlier, part }: Slot, recipients: ReadonlySet<string>):
   const copy = publicPart(earlier as Jcal);
   setSequence(copy, Math.max(sequenceOf(earlier) + 1, sequenceOf(part)));
   if (part === undefined) setText(copy, 'status', 'CANCELLED');
-  else
-    copy[1] = copy[1].filter((each) =>
-      each[0] === 'attendee' ? recipients.has(addressOf(each)) : each[0] !== 'status',
-    );
+  else {
+    const named = new Set(linesOf(copy, (address) => recipients.has(address)));
+    copy[1] = copy[1].filter((each) => (each[0] === 'attendee' ? named.has(each) : each[0] !== 'status'));
+  }
   return copy;
 }
 
@@ -176,7 +188,9 @@ export function noteOutcome(
   replies: Readonly<Record<string, string>>,
 ): void {
   const byAddress = new Map(Object.entries(replies));
-  for (const line of parts.values().flatMap((part) => propertiesOf(part, isOrganiser ? 'attendee' : 'organizer'))) {
+  const recipientsIn = (part: Jcal) =>
+    isOrganiser ? linesOf(part, (address) => byAddress.has(address)) : propertiesOf(part, 'organizer');
+  for (const line of parts.values().flatMap(recipientsIn)) {
     const reply = byAddress.get(addressOf(line));
     const isAccepted = reply?.startsWith('2');
     if (reply === undefined || (isAccepted && !isFailure(parameterOf(line, 'schedule-status')))) continue;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { runToEnd } from '../../base/async/turns.ts';
 import { sampled } from '../../base/testing/sample.ts';
 import { decodeEncodedWords } from '../../mail/message/encoding/encoded-word.ts';
 import { decodeTransferEncoding } from '../../mail/message/encoding/transfer-encoding.ts';
@@ -14,7 +15,7 @@ import { applyCancel, applyRequest } from './incoming-request.ts';
 import { Meeting, type Message, printMessage } from './meeting.ts';
 import { completeOrganiserCopy } from './organiser-copy.ts';
 import { organiserMessages } from './organiser-messages.ts';
-import { answerIn, isCancelled, setProperty, setText } from './parts.ts';
+import { answerIn, attendeeIn, isCancelled, setProperty, setText } from './parts.ts';
 import { senderOf } from './trust.ts';
 
 const [ANNA, BO, CY] = ['anna@a.test', 'bo@a.test', 'cy@a.test'];
@@ -36,8 +37,8 @@ function meetingOf(...parts: readonly (readonly string[])[]): Meeting {
 }
 
 function change(before: Meeting | undefined, after: Meeting): Message[] {
-  completeOrganiserCopy(before, after, { own: OWN, lowestSequence: 0 });
-  return organiserMessages(before, after, OWN);
+  runToEnd(completeOrganiserCopy(before, after, { own: OWN, lowestSequence: 0 }));
+  return runToEnd(organiserMessages(before, after, OWN));
 }
 
 const outline = ({ method, recipients, parts }: Message): string => `${method} ${recipients.join()} ${parts.length}`;
@@ -111,7 +112,7 @@ test('attendee: the messages of several changes in any order, some twice: she en
       const viewOf = (meeting: Meeting | undefined) =>
         WEEKS.map((id) => {
           const part = meeting?.at(id);
-          const isHers = part && !isCancelled(part) && JSON.stringify(part).includes(BO);
+          const isHers = part && !isCancelled(part) && attendeeIn(part, BO);
           return isHers ? `${textOf(part, 'location')} ${meeting?.timeKey(part)}` : '';
         });
       assert.deepEqual(viewOf(stored), viewOf(organiser));

@@ -11,13 +11,12 @@ import { MASTER, type Meeting, type Parts, printMessage } from './meeting.ts';
 import { askedSequenceOf, REPLIED, scheduledSequenceOf, setScheduledSequence } from './organiser-copy.ts';
 import { requestedParts, SCHEDULE_STATUS } from './organiser-messages.ts';
 import {
-  addressOf,
   answerOf,
   attendeeIn,
-  attendeesOf,
-  hasAccepted,
+  isAcceptance,
   isCancelled,
   isServerScheduled,
+  linesOf,
   pick,
   readdress,
   SERIES_PROPERTIES,
@@ -73,17 +72,16 @@ export function isInvitedTo(part: Jcal, { listed, groups }: Replier): boolean {
 }
 
 /**
- * The state that the attendee's copy must have, or undefined if all her parts are cancelled. Only a colleague learns
- * the answers of others.
+ * The state that the attendee's copy must have, or undefined if all her parts are cancelled.
  */
-export function sharedState(stored: Meeting, replier: Replier, isColleague: boolean): string | undefined {
+export function sharedState(stored: Meeting, replier: Replier, showsOthers: boolean): string | undefined {
   const { written, listed } = replier;
   const hers = [...stored.parts].filter(([, part]) => !isCancelled(part) && isInvitedTo(part, replier));
   if (hers.length === 0 || isCancelled(stored.master)) return undefined;
-  const parts = requestedParts(stored, new Set(hers.map(([id]) => id))).map((requested, at) => {
+  const shown = showsOthers ? undefined : listed;
+  const parts = requestedParts(stored, new Set(hers.map(([id]) => id)), shown).map((requested, at) => {
     const source = hers[at]?.[1] as Jcal;
-    const isShown = (each: JcalProperty) => each[0] !== 'attendee' || isColleague || addressOf(each) === listed;
-    const part = pick(requested, (each) => SHARED.includes(each[0]) && isShown(each));
+    const part = pick(requested, ([name]) => SHARED.includes(name));
     const line = attendeeIn(source, listed);
     if (line === undefined) part[1].push(['attendee', {}, 'cal-address', `mailto:${listed}`]);
     // Only an answer from a reply counts: an import can contain any answer, but the organiser cannot answer for an
@@ -100,8 +98,8 @@ export function sharedState(stored: Meeting, replier: Replier, isColleague: bool
 /** A party whose mailbox is gone will not come. If the mailbox returns, its own answers count again. Edits `stored`. */
 export function noteGone({ parts }: Meeting, addresses: ReadonlySet<string>): void {
   for (const part of parts.values())
-    for (const line of attendeesOf(part).filter((each) => addresses.has(addressOf(each)))) {
-      if (hasAccepted(part, addressOf(line))) Object.assign(line[1], { partstat: 'DECLINED', [REPLIED]: '0' });
+    for (const line of linesOf(part, (address) => addresses.has(address))) {
+      if (isAcceptance(answerOf(line))) Object.assign(line[1], { partstat: 'DECLINED', [REPLIED]: '0' });
       setParameter(line, 'schedule-status', SCHEDULE_STATUS.invalidUser);
     }
 }

@@ -2,9 +2,11 @@
 
 import { Problem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
-import { parseCalendarObject } from '../../calendar/calendar-object.ts';
 import type { TimeRange } from '../../calendar/filter-schema.ts';
 import { type BusyPeriod, busyPeriods, mergePeriods } from '../../calendar/free-busy.ts';
+import { jcalOf } from '../../calendar/jcal.ts';
+import { parsePacked } from '../../calendar/scheduling/packed-attendees.ts';
+import { addressOf, linesOf } from '../../calendar/scheduling/parts.ts';
 import { isScheduled } from '../../mail/collection-names.ts';
 import { type Handlers, MailboxContext, type OpenCollection, openMailbox } from '../service/context.ts';
 import { schedulingLimits as limits } from './limits.ts';
@@ -60,14 +62,19 @@ export async function* busyEvents(
     for (const entry of index?.entries(0, range) ?? []) {
       const { summary, uid, scheduling } = entry;
       if (summary?.isFree !== false || uid === exceptUid) continue;
+      // Nothing is awaited between this test and the work, so requests that arrive together do not all pass it.
+      if (context.slice.isOver()) {
+        await context.slice.step();
+        if (!(await context.index(calendar))?.isCurrent(entry)) continue;
+      }
       if (++parsed > limits.parsedEvents) throw tooMuch('it has too many events');
-      const event = parseCalendarObject(index?.text(entry) ?? '', { allowMethod: true });
+      const event = parsePacked(index?.text(entry) ?? '', { allowMethod: true });
       const ownAddresses = scheduling?.['self'] === undefined ? own : [scheduling['self']];
+      // `busyPeriods` sees only unpacked lines.
+      const wanted = new Set(ownAddresses.map(addressOf));
+      for (const part of event.components) linesOf(jcalOf(part), (address) => wanted.has(address));
       const periods = busyPeriods(event, range, { floatingZone: calendar.properties['zoneName'], ownAddresses });
       yield { calendar, entry, event, periods };
-      if (!context.slice.isOver()) continue;
-      await context.slice.step();
-      await context.index(calendar);
     }
   }
 }

@@ -1,10 +1,12 @@
 /**
- * Processes an active copy's queue of meeting checks (store/meeting-checks/meeting-checks.ts) in rounds. It sets no
- * timer while the queue is empty, and loads the calendar libraries for the first check.
+ * Processes an active copy's queue of meeting checks (store/meeting-checks/meeting-checks.ts) in the background, in
+ * rounds. It loads the calendar libraries for the first check.
  */
+
+import type { BackgroundJob } from '../../base/async/background-runner.ts';
 import { backoffMs } from '../../base/async/retry.ts';
 import { Semaphore } from '../../base/async/semaphore.ts';
-import { sleep } from '../../base/clock.ts';
+import type { Pacer } from '../../base/async/turns.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { relayMethods } from '../../copy-api/mailflow/meeting-methods.ts';
 import type { MeetingCheck } from '../../store/meeting-checks/check-kinds.ts';
@@ -17,48 +19,64 @@ interface Progress {
   failures: number;
 }
 
-export class CheckWorker {
+export class CheckWorker implements BackgroundJob {
+  readonly name = 'meeting checks';
   readonly #served: Served;
   readonly #slots = new Semaphore(limits.parallelMailboxes);
   readonly #progress = new WeakMap<MeetingCheck, Progress>();
-  #isRunning = false;
-  #isClosed = false;
+  /** By id: when the checks that pass on answers were first seen. Further answers do not reset that. */
+  readonly #answeredMs = new Map<string, number>();
+  #dueMs = 0;
 
   constructor(served: Served) {
     this.#served = served;
-    served.store.meetingChecks.onAdded = () => void this.#run();
-    void this.#run();
+    served.store.meetingChecks.onAdded = () => this.#planRound();
   }
 
-  close(): void {
-    this.#isClosed = true;
+  dueMs(): number {
+    return this.#dueMs;
   }
 
-  /** Never rejects. It pauses first, because its caller may be running inside a change. */
-  async #run(): Promise<void> {
-    const { store, clock, logger } = this.#served;
-    if (this.#isRunning) return;
-    this.#isRunning = true;
-    while (!this.#isClosed) {
-      try {
-        if (store.meetingChecks.open.size === 0) break;
-        await sleep(clock, limits.checkRoundMs);
-        if (!this.#isClosed) await this.#round();
-      } catch (error) {
-        if (this.#isClosed) break;
-        if (!(isProblem(error) && error.temporary))
-          logger.error({ error: messageOf(error) }, 'scheduling: a step failed, and is retried');
-        await sleep(clock, limits.pauseAfterErrorMs);
+  /** One round: it takes the checks that are open at its start. */
+  async run(pacer: Pacer): Promise<void> {
+    const { open } = this.#served.store.meetingChecks;
+    this.#dueMs = Infinity;
+    try {
+      let due: MeetingCheck[] = [];
+      for (const id of [...open.keys()]) {
+        if (pacer.isOver()) await pacer.step();
+        const check = open.get(id);
+        if (check === undefined || !this.#isDue(id, check) || due.push(check) < limits.checksPerBatch) continue;
+        await this.#settle(due, pacer);
+        due = [];
       }
+      if (due.length > 0) await this.#settle(due, pacer);
+    } finally {
+      this.#dueMs = Infinity;
+      if (open.size > 0) this.#planRound();
     }
-    this.#isRunning = false;
   }
 
-  async #round(): Promise<void> {
-    const { store, clock } = this.#served;
-    const isDue = (check: MeetingCheck) => this.#progressOf(check).dueMs <= clock.monotonicMs() && !this.#waits(check);
-    const due = store.meetingChecks.open.values().filter(isDue).take(limits.checksPerRound).toArray();
-    if (due.length === 0) return;
+  #planRound(): void {
+    if (this.#dueMs < Infinity) return;
+    this.#dueMs = this.#served.clock.monotonicMs() + limits.checkRoundMs;
+    this.#served.store.background.wake();
+  }
+
+  #isDue(id: string, check: MeetingCheck): boolean {
+    const nowMs = this.#served.clock.monotonicMs();
+    if (this.#progressOf(check).dueMs > nowMs || this.#waits(check)) return false;
+    // An answer rewrites the copies of all parties, so a larger meeting collects answers for longer.
+    const collectMs = check.kind === 'changed' && check.isAnswer ? check.parties.length * limits.collectMsPerParty : 0;
+    const sinceMs = this.#answeredMs.get(id) ?? nowMs - limits.checkRoundMs;
+    if (nowMs - sinceMs >= collectMs) this.#answeredMs.delete(id);
+    else this.#answeredMs.set(id, sinceMs);
+    return !this.#answeredMs.has(id);
+  }
+
+  /** Performs, passes on or postpones each check. */
+  async #settle(due: readonly MeetingCheck[], pacer: Pacer): Promise<void> {
+    const { store } = this.#served;
     // No other storage group may act on a change that this one could still lose.
     await store.settled();
     const { here = [], away = [] } = Object.groupBy(due, (check) => (this.#isHere(check) ? 'here' : 'away'));
@@ -66,7 +84,7 @@ export class CheckWorker {
     // The checks of one meeting in one mailbox run in order, so that an older result cannot overwrite a newer one.
     const byMeeting = Map.groupBy(here, (check) => ('uid' in check ? check.guid + check.uid : check.kind));
     const inOrder = async (checks: readonly MeetingCheck[]): Promise<void> => {
-      for (const check of checks) if (await this.#perform(check)) done.push(check);
+      for (const check of checks) if (await this.#perform(check, pacer)) done.push(check);
     };
     const work = [...byMeeting.values()].map((checks) => this.#slots.run(() => inOrder(checks)));
     const [passed] = await Promise.all([this.#pass(away), ...work]);
@@ -103,14 +121,17 @@ export class CheckWorker {
   }
 
   /** Returns false if the check should be retried. */
-  async #perform(check: MeetingCheck): Promise<boolean> {
+  async #perform(check: MeetingCheck, pacer: Pacer): Promise<boolean> {
     const { performCheck } = await import('./checks.ts');
     try {
-      if (!this.#isClosed) await performCheck(this.#served, check);
+      await pacer.step();
+      await performCheck({ ...this.#served, pacer }, check);
       return true;
     } catch (error) {
+      // This throws if the copy has stopped, which explains any error.
+      await pacer.step();
       // The mailbox has moved or was removed meanwhile.
-      if (this.#isClosed || (isProblem(error) && (error.temporary || error.code === 'MailboxNotFound'))) return false;
+      if (isProblem(error) && (error.temporary || error.code === 'MailboxNotFound')) return false;
       const { kind, guid } = { guid: undefined, ...check };
       this.#served.logger.error(
         { kind, guid, error: messageOf(error) },

@@ -18,10 +18,10 @@ export async function performCheck(served: Served, check: MeetingCheck): Promise
   const { meetingChecks, recipients } = served.store;
   switch (check.kind) {
     case 'changed':
-      return await meetingChecks.add(checksOfParties(check));
+      return await meetingChecks.add(checksOfParties(check), served.pacer);
     case 'copy':
       return recipients.isGroup(recipients.withGuid(check.guid)?.id ?? 0)
-        ? await meetingChecks.add(checksOfMembers(served, check))
+        ? await meetingChecks.add(checksOfMembers(served, check), served.pacer)
         : await compareCopy(served, check);
     case 'parties':
       return await checkParties(served, check);
@@ -34,7 +34,7 @@ export async function performCheck(served: Served, check: MeetingCheck): Promise
       });
     case 'mailbox':
       return await asOwner(served, check.guid, async (context) =>
-        meetingChecks.add(await checksOfMailbox(context, check)),
+        meetingChecks.add(await checksOfMailbox(context, check), context.slice),
       );
     case 'all':
       return await checkNextMailboxes(served, check);
@@ -67,7 +67,8 @@ async function checkParties(served: Served, { guid, uid }: CheckOf<'parties'>): 
     const stored = await findMeeting(context, uid);
     if (!stored?.role.isOrganiser) return;
     const { meeting, memory } = stored;
-    const addresses = meeting.attendees.filter((address) => gone.includes(memory.identityOf(address) ?? ''));
+    const guids = new Set(gone);
+    const addresses = meeting.attendees.filter((address) => guids.has(memory.identityOf(address) ?? ''));
     // The edit causes a check of all parties, including a mailbox that was reconnected after the hub responded.
     await editMeeting(context, stored, undefined, () => noteGone(meeting, new Set(addresses)));
   });
@@ -78,8 +79,10 @@ export async function futureEvents(context: MailboxContext): Promise<ObjectEntry
   const [found, nowMs] = [new Map<string, ObjectEntry>(), context.served.clock.wallMs()];
   for (const calendar of calendarsOf(context)) {
     const index = await context.index(calendar);
-    for (const entry of index?.entries(0, { startMs: nowMs, endMs: Infinity }) ?? [])
+    for (const entry of index?.entries(0, { startMs: nowMs, endMs: Infinity }) ?? []) {
       if (entry.summary?.component === 'VEVENT') found.set(entry.uid, entry);
+      if (context.slice.isOver()) await context.slice.step();
+    }
   }
   return [...found.values()];
 }

@@ -14,6 +14,7 @@ import {
   sequenceOf,
   setSequence,
   setText,
+  snapshotOf,
   UNANSWERED,
 } from '../../calendar/scheduling/parts.ts';
 import { DEFAULT_CALENDAR } from '../../mail/collection-names.ts';
@@ -67,12 +68,14 @@ export async function planPut(
   const { context, collection } = write;
   const plain = checkedCalendarObject(collection, object, text);
   await checkNotEnded(context, object, previous);
+  await context.slice.step();
   const stored = storedMeeting(context, previous);
   const isMeeting = stored !== undefined || hasOrganiser(object);
   const planned = (isMeeting && (await planMeeting(write, stored, new Meeting(object), text))) || {
     next: plain,
     mails: [],
   };
+  await context.slice.step();
   await checkRoom(context, collection, planned.next);
   return planned;
 }
@@ -143,6 +146,7 @@ async function planMeeting(
   const planned = role.isOrganiser
     ? await asOrganiser(write, versions, Math.max(0, ...(ended?.meeting.parts.values().map(sequenceOf) ?? [])))
     : await asAttendee(write, versions);
+  await context.slice.step();
   memory.tag = etagOf(planned.text);
   return { next: meetingObject(planned.text, memory), mails: planned.mails };
 }
@@ -166,7 +170,7 @@ async function checkUnique(write: Write, { object: { uid } }: Meeting, isStored:
 /** Edits `after`. */
 export async function asOrganiser(write: Write, { before, after, text, memory }: Versions, lowestSequence: number) {
   const { context } = write;
-  const [given, nowMs] = [JSON.stringify([...after.parts]), context.served.clock.wallMs()];
+  const [given, nowMs] = [snapshotOf(after.parts.values()), context.served.clock.wallMs()];
   const [addresses, former = ''] = [ownAddresses(context), memory.self];
   const own = new Set([...addresses, former]);
   const invites = (meeting?: Meeting) => meeting?.parts.values().some((part) => recipientsOf(part, own).size > 0);
@@ -183,15 +187,11 @@ export async function asOrganiser(write: Write, { before, after, text, memory }:
   if (!addresses.includes(former)) readdress(after.parts.values(), former, context.owner.address);
   memory.self = after.organiser;
   if (before && !isServerScheduled(after.organiserLine)) keepServerScheduling(before, after);
-  completeOrganiserCopy(before, after, {
-    own,
-    lowestSequence,
-    mayAskAgain: !isOver,
-    isCurrent: write.isCurrent === true,
-  });
-  const messages = isOver ? [] : organiserMessages(before, after, own);
+  const rules = { own, lowestSequence, mayAskAgain: !isOver, isCurrent: write.isCurrent === true };
+  await context.slice.through(completeOrganiserCopy(before, after, rules));
+  const messages = isOver ? [] : await context.slice.through(organiserMessages(before, after, own));
   const mails = await mailsOf(context, messages, occasionOf(write, memory, [after, before ?? after]));
-  return { text: JSON.stringify([...after.parts]) === given ? text : after.print(undefined, [before ?? after]), mails };
+  return { text: snapshotOf(after.parts.values()) === given ? text : after.print(undefined, [before ?? after]), mails };
 }
 
 async function asAttendee(write: Write, { before, after, text, memory }: Versions) {
@@ -204,7 +204,7 @@ async function asAttendee(write: Write, { before, after, text, memory }: Version
     context.owner.type !== 'room'
   )
     return { text, mails: [] };
-  const given = JSON.stringify([...after.parts]);
+  const given = snapshotOf(after.parts.values());
   const isOld = before === undefined && after.isOver(context.served.clock.wallMs());
   const answered = [...after.parts.values()].filter((part) => !isOld && answerIn(part, self) !== UNANSWERED);
   const attendee = { self, addresses: ownAddresses(context), nowMs: context.served.clock.wallMs() };
@@ -220,7 +220,7 @@ async function asAttendee(write: Write, { before, after, text, memory }: Version
     const earlier = before?.parts.get(id);
     return !before || !earlier || after.timeKey(part) === before.timeKey(earlier);
   };
-  const isSame = JSON.stringify([...change.parts]) === given && after.parts.entries().every(keepsTimes);
+  const isSame = snapshotOf(change.parts.values()) === given && after.parts.entries().every(keepsTimes);
   return { text: isSame ? text : (before ?? after).print(change.parts.values(), [after]), mails };
 }
 
@@ -237,7 +237,7 @@ async function endMeeting(write: Write, stored: StoredMeeting & { role: Role }, 
     role.isOrganiser || (isSilent && context.owner.type !== 'room') ? [] : answerParts(parts, role.self, 'DECLINED');
   const own = new Set([...ownAddresses(context), role.self]);
   const messages = role.isOrganiser
-    ? organiserMessages(meeting, undefined, own)
+    ? await context.slice.through(organiserMessages(meeting, undefined, own))
     : replyMessages(meeting, { parts: meeting.parts, answered }, role.self);
   // A meeting that was cancelled earlier needs no mail, but its outline keeps a restore from reviving it.
   if (role.isOrganiser && parts.every((part) => recipientsOf(part, own).size === 0)) return [];

@@ -51,7 +51,7 @@ export async function compareCopy(served: Served, check: CheckOf<'copy'>): Promi
   await served.store.settled();
   const finding = await ask(served, asked.question);
   await asOwner(served, check.guid, async (context) => {
-    const copy = await findCopy(context, check);
+    const copy = await findCopy(context, check, asked);
     if (copy === undefined) return;
     if (JSON.stringify(copy.question) !== JSON.stringify(asked.question) || !isSamePlace(copy, asked))
       throw temporaryProblem('Busy', 'Cannot compare the meeting: it was changed meanwhile.');
@@ -92,9 +92,14 @@ function isSamePlace(one: Copy, other: Copy): boolean {
 }
 
 /** Undefined unless the mailbox attends the meeting, and its organiser is in the cluster. */
-async function findCopy(context: MailboxContext, { uid, organiser }: CheckOf<'copy'>): Promise<Copy | undefined> {
+async function findCopy(
+  context: MailboxContext,
+  { uid, organiser }: CheckOf<'copy'>,
+  earlier?: Copy,
+): Promise<Copy | undefined> {
   const { guid, address, type } = context.owner;
   const [place] = await placesOf(context, uid);
+  if (place && earlier?.place?.entry.bodyId === place.entry.bodyId) return { ...earlier, place };
   const outlines = place ? [] : await endedWithUid(context, uid);
   const isHers = ({ meeting, memory }: (typeof outlines)[number]) =>
     organiser === undefined || memory.identityOf(meeting.organiser ?? '') === organiser;
@@ -174,19 +179,23 @@ async function adopt(
   if (place === undefined || hers === undefined)
     return void (isRoom && state && (await bookAgain(context, copy, state, isSilent)));
   if (hers.isOver(nowMs) && state?.isOver(nowMs) !== false) return;
+  await context.slice.step();
   const [before, { self }] = [hers.print(), question];
-  const { meeting, isRevised } = follow(hers, state, { self, takesAnswers: takesAnswers(context, hers) });
+  const follower = { self, takesAnswers: takesAnswers(context, hers) };
+  const { meeting, isRevised } = await context.slice.through(follow(hers, state, follower));
   for (const part of state && question.answers.length > 0 ? meeting.parts.values() : []) {
     const line = propertyOf(part, 'organizer');
     if (isFailure(parameterOf(line, 'schedule-status')))
       setParameter(line, 'schedule-status', SCHEDULE_STATUS.delivered);
   }
   memory.self = self;
-  const isOpen = heldParts(meeting, self).some((part) => answerIn(part, self) === UNANSWERED);
-  if (isRoom && (isRevised || isOpen || meeting.parts.values().every(isCancelled)))
+  await context.slice.step();
+  const isOpen = () => heldParts(meeting, self).some((part) => answerIn(part, self) === UNANSWERED);
+  if (isRoom && (isRevised || isOpen() || meeting.parts.values().every(isCancelled)))
     return await storeBooking(context, place, meeting, memory, isSilent);
   const text = meeting.print();
   if (text === before) return;
+  await context.slice.step();
   // The answers of others do not change the Schedule-Tag (RFC 6638 3.2.10).
   if (isRevised) memory.tag = etagOf(text);
   const { entry: previous, index } = place;
@@ -237,8 +246,10 @@ export async function storeBooking(
   if (!isBooked) await keepEnded(context, { meeting, memory }, meeting.parts.values(), { mails });
   if (!isBooked && place === undefined) return;
   const index = place?.index ?? (await context.writableIndex(collection));
-  memory.tag = etagOf(meeting.print());
-  const next = isBooked ? { ...meetingObject(meeting.print(), memory), requestKey: previous?.requestKey } : undefined;
+  const text = meeting.print();
+  memory.tag = etagOf(text);
+  await context.slice.step();
+  const next = isBooked ? { ...meetingObject(text, memory), requestKey: previous?.requestKey } : undefined;
   const writes = [{ name: previous?.name ?? freeName(index, meeting.object.uid), previous, next }];
   const news = isBooked && mails.length > 0 ? undefined : 'nothing';
   await collections.change(index, { writes, mails: isBooked ? mails : [], isAutomatic: true, news });

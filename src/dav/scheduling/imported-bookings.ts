@@ -63,7 +63,7 @@ async function book(context: MailboxContext, request: BookingRequest, address: s
   if (!place && stored && hasDeclined(stored, theirs)) return refused('it has declined the meeting');
   const meeting =
     place && stored
-      ? followed(context, stored, theirs, replier)
+      ? await followed(context, stored, theirs, replier)
       : firstCopy(theirs, new Set(invited.map(([id]) => id)));
   if (place === undefined) memory.self = address;
   memory.remember(meeting.organiser ?? '', request.organiser.guid);
@@ -96,7 +96,7 @@ function firstCopy(theirs: Meeting, ids: ReadonlySet<number>): Meeting {
 }
 
 /** Returns the room's copy as it would be after a comparison with the organiser's (compared-copy.ts). */
-function followed(
+async function followed(
   context: MailboxContext,
   { meeting: hers, memory }: StoredMeeting,
   theirs: Meeting,
@@ -108,5 +108,6 @@ function followed(
   alignSequences(hers, theirs);
   takeAnswers(theirs, replier, answersOf(hers, self, false), memory.nextImportStampMs());
   const state = sharedState(theirs, { ...replier, written: self }, true);
-  return follow(hers, state === undefined ? undefined : Meeting.parse(state), { self, takesAnswers: true }).meeting;
+  const steps = follow(hers, state === undefined ? undefined : Meeting.parse(state), { self, takesAnswers: true });
+  return (await context.slice.through(steps)).meeting;
 }

@@ -4,13 +4,14 @@
  */
 import { sleep } from '../../base/clock.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
-import { parseCalendarObject } from '../../calendar/calendar-object.ts';
 import { parameterOf } from '../../calendar/jcal.ts';
 import * as imported from '../../calendar/scheduling/imported-copy.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
+import { parsePacked } from '../../calendar/scheduling/packed-attendees.ts';
 import {
   addressOf,
   answerIn,
+  answerOf,
   attendeesOf,
   hasAccepted,
   isCancelled,
@@ -18,6 +19,7 @@ import {
   pick,
   sequenceOf,
   setAnswer,
+  snapshotOf,
   UNANSWERED,
 } from '../../calendar/scheduling/parts.ts';
 import { takeAnswers } from '../../calendar/scheduling/shared-state.ts';
@@ -113,7 +115,8 @@ export class ImportedMeetings {
     if (arrival === undefined) return undefined;
     const { stored, ended, role, standing, isSameText } = arrival;
     const memory = (stored ?? ended)?.memory ?? new MeetingMemory();
-    const before = stored && JSON.stringify([[...stored.meeting.parts], printed(stored.meeting, memory)]);
+    const before =
+      stored && JSON.stringify([snapshotOf(stored.meeting.parts.values()), printed(stored.meeting, memory)]);
     const meeting = role.isOrganiser
       ? this.#asOrganiser(context, arrival, memory)
       : asAttendee(context, arrival, memory);
@@ -123,7 +126,7 @@ export class ImportedMeetings {
     for (const address of parties) memory.remember(address, this.#guidOf(address, memory));
     memory.source = arrival.source;
     const outcome = stored === undefined ? 'added' : standing === 'current' && !isSameText ? 'updated' : 'unchanged';
-    if (JSON.stringify([[...meeting.parts], printed(meeting, memory)]) === before)
+    if (JSON.stringify([snapshotOf(meeting.parts.values()), printed(meeting, memory)]) === before)
       return { outcome, next: undefined, warnings };
     const storedText = meeting.print() === Meeting.parse(text).print() ? text : meeting.print();
     memory.tag = etagOf(storedText);
@@ -180,7 +183,7 @@ const notBooked = (room: string, reason: string): string => `its room ${room} is
 function wantedRooms(context: MailboxContext, meeting: Meeting): string[] {
   const wanted = [...meeting.parts.values()].flatMap((part) => {
     const rooms = attendeesOf(part).filter((line) => /^(ROOM|RESOURCE)$/i.test(parameterOf(line, 'cutype') ?? ''));
-    return rooms.map(addressOf).filter((address) => !isCancelled(part) && answerIn(part, address) !== 'DECLINED');
+    return rooms.filter((line) => !isCancelled(part) && answerOf(line) !== 'DECLINED').map(addressOf);
   });
   return isOver(context, meeting) ? [] : [...new Set(wanted)].filter((address) => isLocal(context, address));
 }
@@ -205,7 +208,7 @@ function printed(meeting: Meeting, memory: MeetingMemory): Record<string, string
 /** Throws the Problem of a text that the calendar does not take. */
 function meetingIn(context: MailboxContext, collection: OpenCollection, text: string): Meeting | undefined {
   if (!/^ORGANIZER/im.test(text)) return undefined;
-  const meeting = new Meeting(parseCalendarObject(text));
+  const meeting = new Meeting(parsePacked(text));
   checkedCalendarObject(collection, meeting.object, text);
   if (meeting.object.componentType !== 'VEVENT' || meeting.hasSeveralOrganisers) return undefined;
   imported.joinOwnLines(meeting, (address) => selfAmong(context, [address]) !== undefined);

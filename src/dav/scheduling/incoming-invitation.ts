@@ -64,6 +64,7 @@ export async function receiveFromOrganiser(context: MailboxContext, incoming: In
   const isCancel = message.object.method === 'CANCEL';
   const listed = selfAmong(context, message.attendees, storedSelf);
   const self = (isCancel ? (storedSelf ?? listed) : (listed ?? storedSelf)) ?? context.owner.address;
+  await context.slice.step();
   const aligned = new Meeting(message.object, stored?.meeting);
   const update = isCancel
     ? applyCancel(stored?.meeting, aligned, self)
@@ -170,7 +171,9 @@ async function storeUpdate(
   const parts = [...update.parts].filter(isKept).map(([, part]) => part);
   const others = stored ? [stored.meeting] : [];
   if (!isWanted) return await keepEnded(context, { meeting: message, memory }, parts, { others });
+  await context.slice.step();
   const meeting = Meeting.parse(message.print(parts, others));
+  await context.slice.step();
   if (place === undefined && meeting.isOver(context.served.clock.wallMs())) return;
   const collection = place?.collection ?? context.open(DEFAULT_CALENDAR);
   const answered =
@@ -184,9 +187,11 @@ async function storeUpdate(
   const index = place?.index ?? (await context.writableIndex(collection));
   const isSupported = collection.properties['components']?.includes(meeting.object.componentType) !== false;
   if (place === undefined && !isRoom && !(isSupported && hasSpace(context, index, memory))) return;
-  memory.tag = etagOf(meeting.print());
-  const next = { ...meetingObject(meeting.print(), memory), requestKey: place?.entry.requestKey };
+  const text = meeting.print();
+  memory.tag = etagOf(text);
+  const next = { ...meetingObject(text, memory), requestKey: place?.entry.requestKey };
   const write = { name: place?.entry.name ?? freeName(index, next.uid), previous: place?.entry, next };
+  await context.slice.step();
   await fileInInbox(context, message);
   // The quota was checked when the mail was delivered, and the organiser would not learn of a refusal here.
   await context.store.collections.change(index, { writes: [write], mails, isAutomatic: true });

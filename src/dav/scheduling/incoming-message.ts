@@ -5,10 +5,9 @@
 
 import { runToEnd } from '../../base/async/turns.ts';
 import { temporaryProblem } from '../../base/problem.ts';
-import { parseMessageObject } from '../../calendar/files/ics-message.ts';
 import { applyReply, type Replier } from '../../calendar/scheduling/incoming-reply.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
-import { attendeeIn, setProperty, stampOf } from '../../calendar/scheduling/parts.ts';
+import { attendeeIn, setProperty, snapshotOf, stampOf } from '../../calendar/scheduling/parts.ts';
 import { isGuid, type Sender, senderOf, speaksFor } from '../../calendar/scheduling/trust.ts';
 import { utcProperty } from '../../calendar/zones.ts';
 import { findCalendarPart } from '../../mail/message/calendar-part.ts';
@@ -56,9 +55,9 @@ export async function readMessage(context: MailboxContext, pending: ReceivedMess
   if (owner.type === 'room' && (!isColleague || trace.redirects)) return undefined;
   const text = await calendarTextOf(context, pending.bodyId, structure);
   if (text === undefined) return undefined;
-  const object = parseMessageObject(text);
+  const message = Meeting.parseMessage(text);
+  const { object } = message;
   const isSupported = object.componentType === 'VEVENT' || (object.componentType === 'VTODO' && owner.type !== 'room');
-  const message = new Meeting(object);
   for (const each of message.parts.values())
     if (stampOf(each) === 0) setProperty(each, utcProperty('dtstamp', pending.internalDateMs));
   const warnings = isColleague ? undefined : trace.warnings;
@@ -91,9 +90,11 @@ async function receiveReply(context: MailboxContext, incoming: Incoming, arrived
   const role = roleIn(context, meeting, memory);
   const replier = role?.isOrganiser ? await findReplier(context, stored, incoming, arrivedMs) : undefined;
   if (replier === undefined) return;
-  const before = JSON.stringify([...meeting.parts]);
+  await context.slice.step();
+  const before = snapshotOf(meeting.parts.values());
   applyReply(meeting, new Meeting(message.object, meeting), replier);
-  if (JSON.stringify([...meeting.parts]) === before) return;
+  if (snapshotOf(meeting.parts.values()) === before) return;
+  await context.slice.step();
   memory.self = role?.self;
   memory.remember(replier.listed, sender.identity);
   const { entry: previous, index } = place;

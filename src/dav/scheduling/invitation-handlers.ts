@@ -1,7 +1,6 @@
 /** Handles the webmail's requests that describe an invitation and answer it. */
 import { Problem } from '../../base/problem.ts';
 import { addDefaultReminder } from '../../calendar/editing/edit-event.ts';
-import { parseMessageObject } from '../../calendar/files/ics-message.ts';
 import type { TimeRange } from '../../calendar/filter-schema.ts';
 import { type Jcal, type JcalProperty, parameterOf, textOf } from '../../calendar/jcal.ts';
 import { answerParts, coveredParts, replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
@@ -93,7 +92,7 @@ export const invitationHandlers = {
   async invitation(served, request) {
     const context = openMailbox(served, request);
     if (context.role !== 'owner' && context.role !== 'delegate') throw notPermitted();
-    const message = new Meeting(parseMessageObject(request.text));
+    const message = Meeting.parseMessage(request.text);
     const { uid, method = 'PUBLISH' } = message.object;
     // Read before the calendar, because the worker may finish in between.
     const hasPending = served.store.pendingMessages.next(context.mailbox.id) !== undefined;
@@ -130,7 +129,7 @@ async function meetingToAnswer(
   place: Place | undefined,
   { uid, text, answer }: { readonly uid: string; readonly text?: string | undefined; readonly answer: string },
 ) {
-  const message = text === undefined ? undefined : new Meeting(parseMessageObject(text));
+  const message = text === undefined ? undefined : Meeting.parseMessage(text);
   if (
     message &&
     (message.object.uid !== uid ||

@@ -28,7 +28,7 @@ export const leaverHandlers = {
       // The organiser may not have learnt yet that the owner has deleted a meeting.
       for (const outline of (await endedIndex(context))?.entries() ?? [])
         for (const guid of localPartiesOf(outline)) checks.push({ kind: 'parties', guid, uid: outline.uid, leaver });
-      await served.store.meetingChecks.add(checks);
+      await served.store.meetingChecks.add(checks, context.slice);
       return { meetings };
     }),
 

@@ -12,6 +12,8 @@ export const schedulingLimits = {
   mailBytes: 16 * MIB,
   /** The parties whose identity a meeting remembers. They must fit into the object's header. */
   knownParties: 1_000,
+  /** The addresses whose hashes are cached. */
+  cachedKeys: 10_000,
   /** The encoded size of an incoming calendar part. A larger one is not applied to the calendar. */
   encodedPartBytes: 3 * MIB,
   /** Future meetings from outsiders that the user has not touched. Further ones are not added to the calendar. */
@@ -46,7 +48,9 @@ export const schedulingLimits = {
   membershipWaitMs: HOUR_MS,
   /** Meeting checks run in rounds, so that several changes of a meeting need only one. */
   checkRoundMs: SECOND_MS,
-  checksPerRound: 200,
+  checksPerBatch: 200,
+  /** How long answers are collected before the other parties get them: five seconds for 100 parties. */
+  collectMsPerParty: 50,
   maxCheckPauseMs: MINUTE_MS,
   giveUpCheckAfterMs: 30 * DAY_MS,
   /** How long a check waits for the mailbox's own mail, and for a removal that was announced. */

@@ -1,9 +1,11 @@
 /** What a stored meeting remembers beside its text (`ObjectHeader.scheduling`), and the owner's part in it. */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { SECOND_MS } from '../../base/units.ts';
 import type { Meeting } from '../../calendar/scheduling/meeting.ts';
 import { type Sender, withoutTag } from '../../calendar/scheduling/trust.ts';
 import { canonicalAddress } from '../../mail/address.ts';
+import { MAX_ADDRESS_BYTES } from '../../mail/limits.ts';
 import type { ObjectEntry } from '../../store/collections/object-entry.ts';
 import type { MailboxContext } from '../service/context.ts';
 import { schedulingLimits } from './limits.ts';
@@ -170,8 +172,16 @@ function entryOf(organiser: string, { key, isVerified }: SenderNote): string {
   return keyOf(`${key} ${organiser}`) + (isVerified ? VERIFIED_MARK : '');
 }
 
+/** Every answer needs the keys of all attendees. */
+const knownKeys = new BoundedMap<string, string>(schedulingLimits.cachedKeys);
+
 function keyOf(address: string): string {
-  return sha256(Buffer.from(address)).toString('base64url', 0, 9);
+  const known = knownKeys.get(address);
+  if (known !== undefined) return known;
+  const key = sha256(Buffer.from(address)).toString('base64url', 0, 9);
+  // A slice of an event's text would keep all of it in the cache.
+  if (address.length <= MAX_ADDRESS_BYTES) knownKeys.set(structuredClone(address), key);
+  return key;
 }
 
 /** The primary address comes first. */
@@ -193,11 +203,11 @@ export interface Role {
 
 /** Undefined if the owner is neither organiser nor attendee, so that it is no scheduling object (RFC 6638 3.1). */
 export function roleIn(context: MailboxContext, meeting: Meeting, { self }: MeetingMemory): Role | undefined {
-  const { organiser, attendees } = meeting;
+  const { organiser } = meeting;
   if (organiser === undefined || meeting.object.componentType === 'VJOURNAL') return undefined;
   // An attendee does not become the organiser by inheriting that address.
   if (self !== undefined) return { isOrganiser: organiser === self, self };
   if (ownAddresses(context).includes(organiser)) return { isOrganiser: true, self: organiser };
-  const listed = selfAmong(context, attendees);
+  const listed = selfAmong(context, meeting.attendees);
   return listed === undefined ? undefined : { isOrganiser: false, self: listed };
 }

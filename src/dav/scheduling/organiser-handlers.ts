@@ -1,9 +1,10 @@
 /** Handles the requests by which other mailboxes compare their copies of a meeting with the organiser's. */
-import { temporaryProblem } from '../../base/problem.ts';
+import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { Replier } from '../../calendar/scheduling/incoming-reply.ts';
 import { attendeeIn, sequenceOf } from '../../calendar/scheduling/parts.ts';
 import { isInvitedTo, lastReplyMs, sharedState, takeAnswers } from '../../calendar/scheduling/shared-state.ts';
 import type { Finding, Question } from '../../copy-api/mailflow/meeting-methods.ts';
+import { localPartiesOf, sharesAnswers } from '../../store/meeting-checks/meeting-checks.ts';
 import { asOwner, type Handlers, isSameCustomer, type MailboxContext } from '../service/context.ts';
 import { invitedGroupsOf } from './incoming-message.ts';
 import { MeetingMemory } from './meeting-memory.ts';
@@ -26,21 +27,30 @@ async function respondTo(context: MailboxContext, question: Question): Promise<F
     const sequences = own.flatMap(({ meeting }) => [...meeting.parts.values()].map(sequenceOf));
     return own.length === 0 ? { state: 'absent' } : { state: 'ended', sequence: Math.max(...sequences) };
   }
-  const { meeting, memory } = stored;
+  const { meeting, memory, place } = stored;
   const replier = await findParty(context, stored, question);
   if (!meeting.parts.values().some((part) => isInvitedTo(part, replier))) {
-    if ([self, replier.listed].some((each) => meeting.attendees.includes(each))) return { state: 'foreign' };
-    const former = question.through.filter((each) => !meeting.attendees.includes(each));
+    const attendees = new Set(meeting.attendees);
+    if (attendees.has(self) || attendees.has(replier.listed)) return { state: 'foreign' };
+    const former = question.through.filter((each) => !attendees.has(each));
     const groups = await groupsAmong(context, user, former, new MeetingMemory());
     return { state: groups.length > 0 ? 'cancelled' : 'unlisted' };
   }
-  await editMeeting(context, stored, 'answers', () => {
+  const isStored = await editMeeting(context, stored, 'answers', () => {
     takeAnswers(meeting, replier, answers, stampMs);
     memory.remember(replier.listed, user.guid);
-  });
-  const text = sharedState(meeting, replier, isSameCustomer(context.served, context.owner.address, user.address));
+  }).then(() => true, falseIfFull);
+  await context.slice.step();
+  const isColleague = isSameCustomer(context.served, context.owner.address, user.address);
+  const text = sharedState(meeting, replier, isColleague && isStored && sharesAnswers(localPartiesOf(place.entry)));
   if (text === undefined) return { state: 'cancelled' };
   return { state: 'invited', text, repliedMs: lastReplyMs(meeting, replier.listed), isAsImported: memory.isAsImported };
+}
+
+/** If the meeting has no space for another answer, the attendee's copy keeps it, and must still follow the times. */
+function falseIfFull(error: unknown): false {
+  if (isProblem(error, 'max-attendees-per-instance') || isProblem(error, 'max-resource-size')) return false;
+  throw error;
 }
 
 /**
@@ -51,8 +61,9 @@ async function findParty(context: MailboxContext, stored: StoredMeeting, { user,
   const { meeting, memory } = stored;
   const { attendees } = meeting;
   const isHers = (address: string): boolean => memory.identityOf(address) === user.guid;
-  if (!attendees.some(isHers)) await identify(context, attendees, memory);
-  const listed = [self, ...attendees].find((address) => attendees.includes(address) && isHers(address));
+  const find = () => (attendees.includes(self) && isHers(self) ? self : attendees.find(isHers));
+  if (find() === undefined) await identify(context, attendees, memory);
+  const listed = find();
   const isInAll = listed !== undefined && meeting.parts.values().every((part) => attendeeIn(part, listed));
   const groups = isInAll ? [] : await groupsAmong(context, user, attendees, memory);
   const isTaken = listed === undefined && attendees.includes(user.address);

@@ -52,6 +52,7 @@ export async function mailsOf(
     readdress(parts, self, written);
     const content = JSON.stringify(parts.map((part) => pick(part, ([name]) => name !== 'dtstamp')));
     for (const part of parts) sign(part, method, stampMs, sentBy);
+    await context.slice.step();
     const text = printMessage(method, parts, versions);
     for (let from = 0; from < message.recipients.length; from += limits.recipientsPerMail) {
       const some = message.recipients.slice(from, from + limits.recipientsPerMail);
@@ -90,7 +91,7 @@ export async function identify(
   memory: MeetingMemory,
 ): Promise<void> {
   const isLocal = (address: string): boolean => isInSite(address, context.owner.address, context.served.site);
-  const unknown = addresses.filter((address) => isLocal(address) && !isGuid(memory.identityOf(address)));
+  const unknown = addresses.filter((address) => !isGuid(memory.identityOf(address)) && isLocal(address));
   const guids = unknown.length === 0 ? [] : await context.store.submissions.sender?.identify(unknown);
   for (const [at, address] of unknown.entries()) memory.remember(address, guids?.[at] ?? undefined);
 }

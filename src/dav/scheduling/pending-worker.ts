@@ -1,73 +1,97 @@
 /**
- * Applies the delivered scheduling messages of an active copy, each mailbox's in their order. It has no timer while
- * nothing is pending, and loads the calendar libraries with the first message.
+ * Applies the delivered scheduling messages of an active copy in the background: each mailbox's in their order, and the
+ * mailboxes in turn. It loads the calendar libraries with the first message.
  */
-import { Semaphore } from '../../base/async/semaphore.ts';
-import { sleep } from '../../base/clock.ts';
+import type { BackgroundJob } from '../../base/async/background-runner.ts';
+import type { Pacer } from '../../base/async/turns.ts';
 import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
 import type { Served } from '../service/context.ts';
 import { schedulingLimits as limits } from './limits.ts';
 
+interface Backlog {
+  readonly mailboxId: number;
+  /** When a message was last applied, and when the log last said that none is. */
+  progressMs: number;
+  warnedMs: number;
+}
+
 export class PendingWorker {
   readonly #served: Served;
-  /** A slot is held for one message at a time, so a mailbox with many messages does not delay the others. */
-  readonly #slots = new Semaphore(limits.parallelMailboxes);
-  readonly #draining = new Set<number>();
-  #isClosed = false;
+  /** The mailboxes that are ready, paused or being served. */
+  readonly #known = new Set<number>();
+  readonly #ready = new Set<Backlog>();
+  /** With the end of each pause, the earliest first. */
+  readonly #paused = new Map<Backlog, number>();
+  #hasScanned = false;
 
   constructor(served: Served) {
     this.#served = served;
-    const { pendingMessages } = served.store;
-    pendingMessages.onAdded = (mailboxId) => void this.#drain(mailboxId);
+    served.store.pendingMessages.onAdded = (mailboxId) => this.#add(mailboxId);
+  }
+
+  /** Several, so that a mailbox that waits for its lock or for a hub does not delay the others. */
+  jobs(): BackgroundJob[] {
+    return Array.from({ length: limits.parallelMailboxes }, () => ({
+      name: 'scheduling messages',
+      dueMs: () => (this.#ready.size > 0 || !this.#hasScanned ? 0 : (this.#paused.values().next().value ?? Infinity)),
+      priority: () => 'high',
+      run: (pacer) => this.#run(pacer),
+    }));
+  }
+
+  #add(mailboxId: number): void {
+    if (this.#known.has(mailboxId)) return;
+    this.#known.add(mailboxId);
+    this.#ready.add({ mailboxId, progressMs: this.#served.clock.wallMs(), warnedMs: -Infinity });
+    if (this.#ready.size === 1) this.#served.store.background.wake();
+  }
+
+  async #run(pacer: Pacer): Promise<void> {
+    const { store, clock } = this.#served;
+    for (const mailboxId of this.#hasScanned ? [] : store.pendingMessages.mailboxesWithAny()) this.#add(mailboxId);
+    this.#hasScanned = true;
+    for (;;) {
+      const [[paused, untilMs = Infinity] = []] = this.#paused;
+      const [backlog] = paused && untilMs <= clock.monotonicMs() ? [paused] : this.#ready;
+      if (backlog === undefined) return;
+      this.#paused.delete(backlog);
+      this.#ready.delete(backlog);
+      await this.#serve(backlog, pacer);
+      await pacer.step();
+    }
+  }
+
+  /** Applies one message, and queues the mailbox again if it has more. */
+  async #serve(backlog: Backlog, pacer: Pacer): Promise<void> {
+    const [{ store, clock, logger, writers }, { mailboxId }] = [this.#served, backlog];
+    const isStuck = clock.wallMs() - backlog.progressMs >= limits.warnAfterMs;
     try {
-      for (const mailboxId of pendingMessages.mailboxesWithAny()) void this.#drain(mailboxId);
+      if (await writers.run(mailboxId, () => this.#applyNext(mailboxId, isStuck, pacer)))
+        backlog.progressMs = clock.wallMs();
+      if (store.pendingMessages.next(mailboxId) === undefined) this.#known.delete(mailboxId);
+      else this.#ready.add(backlog);
     } catch (error) {
-      // This must not fail the activation.
-      served.logger.error({ error: messageOf(error) }, 'scheduling: cannot read the pending messages');
-    }
-  }
-
-  close(): void {
-    this.#isClosed = true;
-  }
-
-  /** Never rejects. */
-  async #drain(mailboxId: number): Promise<void> {
-    const { store, clock, logger, writers } = this.#served;
-    if (this.#draining.has(mailboxId)) return;
-    this.#draining.add(mailboxId);
-    let [progressMs, warnedMs] = [clock.wallMs(), Number.NEGATIVE_INFINITY];
-    while (!this.#isClosed) {
-      const isStuck = clock.wallMs() - progressMs >= limits.warnAfterMs;
-      try {
-        // The caller may be running inside a change, and no other change may start there.
-        await store.settled(mailboxId);
-        if (store.pendingMessages.next(mailboxId) === undefined) break;
-        if (await writers.run(mailboxId, () => this.#slots.run(() => this.#applyNext(mailboxId, isStuck))))
-          progressMs = clock.wallMs();
-      } catch (error) {
-        if (this.#isClosed) break;
-        if (!(isProblem(error) && error.temporary))
-          logger.error({ mailboxId, error: messageOf(error) }, 'scheduling: a step failed, and is retried');
-        else if (isStuck && clock.wallMs() - warnedMs >= limits.warnAfterMs) {
-          logger.warn({ mailboxId, error: messageOf(error) }, 'scheduling: invitations are not reaching a calendar');
-          warnedMs = clock.wallMs();
-        }
-        await sleep(clock, limits.pauseAfterErrorMs);
+      // This throws if the copy has stopped, which explains any error.
+      await pacer.step();
+      if (!(isProblem(error) && error.temporary))
+        logger.error({ mailboxId, error: messageOf(error) }, 'scheduling: a step failed, and is retried');
+      else if (isStuck && clock.wallMs() - backlog.warnedMs >= limits.warnAfterMs) {
+        logger.warn({ mailboxId, error: messageOf(error) }, 'scheduling: invitations are not reaching a calendar');
+        backlog.warnedMs = clock.wallMs();
       }
+      this.#paused.set(backlog, clock.monotonicMs() + limits.pauseAfterErrorMs);
     }
-    this.#draining.delete(mailboxId);
   }
 
   /** Returns false if no message was applied, for example because it was refused or given up. */
-  async #applyNext(mailboxId: number, isStuck: boolean): Promise<boolean> {
+  async #applyNext(mailboxId: number, isStuck: boolean, pacer: Pacer): Promise<boolean> {
     const { store, clock, logger } = this.#served;
     const { applyMessage } = await import('./incoming-message.ts');
-    const message = this.#isClosed ? undefined : store.pendingMessages.next(mailboxId);
+    const message = store.pendingMessages.next(mailboxId);
     if (message === undefined) return false;
     let isApplied = true;
     try {
-      await applyMessage(this.#served, message);
+      await applyMessage({ ...this.#served, pacer }, message);
     } catch (error) {
       // The pending message moves with its mailbox. It is kept here in case the move is undone.
       if (isProblem(error, 'MailboxNotFound')) throw temporaryProblem('MailboxMoved', error.message);

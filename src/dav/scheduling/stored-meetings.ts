@@ -3,15 +3,16 @@
  * no client sees, so that a late message cannot bring it back, and a new meeting with its UID continues its SEQUENCE.
  */
 
-import { parseCalendarObject } from '../../calendar/calendar-object.ts';
 import type { Jcal, JcalProperty } from '../../calendar/jcal.ts';
 import { Meeting, printMessage } from '../../calendar/scheduling/meeting.ts';
+import { parsePacked } from '../../calendar/scheduling/packed-attendees.ts';
 import {
   answerOf,
   attendeesOf,
   outlineOf,
   SERIES_PROPERTIES,
   sequenceOf,
+  snapshotOf,
   stampOf,
 } from '../../calendar/scheduling/parts.ts';
 import { utcProperty } from '../../calendar/zones.ts';
@@ -45,6 +46,8 @@ export interface StoredMeeting {
  */
 export async function placesOf(context: MailboxContext, uid: string): Promise<Place[]> {
   const places: Place[] = [];
+  // Work on a meeting starts here, and hundreds of attendees may start at once.
+  await context.slice.step();
   for (const collection of calendarsOf(context)) {
     const index = await context.index(collection);
     const entry = index?.withUid(uid);
@@ -79,11 +82,13 @@ export async function editMeeting(
   news: CollectionChange['news'],
   edit: () => void,
 ): Promise<void> {
-  const before = JSON.stringify([...meeting.parts]);
+  await context.slice.step();
+  const before = snapshotOf(meeting.parts.values());
   edit();
   const { parties } = memory.print([meeting.organiser ?? '', ...meeting.attendees]);
-  const isEdited = JSON.stringify([...meeting.parts]) !== before;
+  const isEdited = snapshotOf(meeting.parts.values()) !== before;
   if (!isEdited && parties === previous.scheduling?.['parties']) return;
+  await context.slice.step();
   memory.self = role.self;
   const text = isEdited ? meeting.print() : index.text(previous);
   const next = { ...meetingObject(text, memory), requestKey: previous.requestKey };
@@ -93,7 +98,7 @@ export async function editMeeting(
 
 /** Parses the text again, so that the server's own changes are also checked against the limits of an object. */
 export function meetingObject(text: string, memory: MeetingMemory): NewObject {
-  const object = parseCalendarObject(text);
+  const object = parsePacked(text);
   const { organiser = '', attendees } = new Meeting(object);
   return { ...calendarObjectOf(object, text), scheduling: memory.print([organiser, ...attendees]) };
 }

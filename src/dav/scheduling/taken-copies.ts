@@ -6,9 +6,10 @@
  * when it answers from the scheduling inbox, and Thunderbird when the user accepts a mail before the calendar is
  * synchronised.
  */
-import { type CalendarObject, parseCalendarObject } from '../../calendar/calendar-object.ts';
+import type { CalendarObject } from '../../calendar/calendar-object.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
 import { keepServerScheduling } from '../../calendar/scheduling/organiser-copy.ts';
+import { parsePacked } from '../../calendar/scheduling/packed-attendees.ts';
 import { answerIn, isServerScheduled, sequenceOf, UNANSWERED } from '../../calendar/scheduling/parts.ts';
 import { type CollectionName, folderNameOf, isScheduled } from '../../mail/collection-names.ts';
 import type { CollectionIndex } from '../../store/collections/collection-index.ts';
@@ -62,7 +63,7 @@ export async function takeOver(
   const text = textToStore(collection, whole, taken.index, taken.entry);
   checkedCalendarObject(collection, object, text);
   const source = { ...write, collection: context.open(taken.collection, 'write') };
-  const planned = await planPut(source, taken, parseCalendarObject(text), text);
+  const planned = await planPut(source, taken, parsePacked(text), text);
   const removal = { name: taken.entry.name, previous: taken.entry, next: undefined };
   const isHere = taken.index.folderId === index.folderId;
   const movedFrom = !isHere && { movedFrom: placeKey(taken.collection, removal.name) };

@@ -1,6 +1,7 @@
 /** Decides what a user may do with a mailbox's calendars and address books. Every request is checked. */
 
 import type { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
+import { type Pacer, runInTurns } from '../../base/async/turns.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
@@ -41,6 +42,8 @@ export interface Served extends DavPorts {
   readonly store: MailStore;
   /** A lock for each mailbox id. Code that changes a mailbox's objects holds it from the first read to the write. */
   readonly writers: KeyedSemaphore<number>;
+  /** Set for a background job, which uses the runner's time budget instead of a session's. */
+  readonly pacer?: Pacer;
 }
 
 export type Handlers = {
@@ -100,6 +103,15 @@ export function asOwner<T>(served: Served, guid: string, work: (context: Mailbox
   return asWriter(served, { user: { guid, address }, owner: guid }, work);
 }
 
+type Slice = Pick<TimeSlice, 'isOver' | 'step' | 'through'>;
+
+function sliceOf({ clock, turns, pacer }: Served, { id }: Mailbox): Slice {
+  if (pacer !== undefined) return { ...pacer, through: (steps) => runInTurns(steps, pacer.step) };
+  const slice = new TimeSlice(clock, turns, id);
+  slice.begin();
+  return slice;
+}
+
 /** One user's view of one mailbox. */
 export class MailboxContext {
   readonly served: Served;
@@ -107,7 +119,7 @@ export class MailboxContext {
   readonly user: DavUser;
   readonly mailbox: Mailbox;
   readonly owner: Principal;
-  readonly slice: TimeSlice;
+  readonly slice: Slice;
   /** A delegate has full access. A colleague sees what is shared, and free/busy. A stranger is of another customer. */
   readonly role: 'owner' | 'delegate' | 'colleague' | 'stranger';
   /** The GUIDs of the user and of the user's groups. */
@@ -119,8 +131,7 @@ export class MailboxContext {
     this.user = user;
     this.mailbox = mailbox;
     this.owner = principalOf(served.store, mailbox);
-    this.slice = new TimeSlice(served.clock, served.turns, mailbox.id);
-    this.slice.begin();
+    this.slice = sliceOf(served, mailbox);
     this.#holders = [user.guid, ...(user.groups?.guids ?? [])];
     this.role = this.#findRole();
   }

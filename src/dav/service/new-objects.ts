@@ -1,6 +1,7 @@
 /** Validates a client's text, and derives what the store keeps beside it. */
 import { Problem } from '../../base/problem.ts';
 import { type CalendarObject, parseCalendarObject } from '../../calendar/calendar-object.ts';
+import { jcalOf, keywordOf, textOf } from '../../calendar/jcal.ts';
 import { summarise } from '../../calendar/summary.ts';
 import { parseCard } from '../../contacts/card.ts';
 import { contactOf, displayName } from '../../contacts/contact.ts';
@@ -30,11 +31,11 @@ export function checkedCalendarObject(collection: OpenCollection, object: Calend
 
 export function calendarObjectOf(object: CalendarObject, text: string): NewObject {
   const { uid, ...summary } = summarise(object);
-  const has = (component: CalendarObject['root'], name: string, value: string): boolean =>
-    String(component.getFirstPropertyValue(name)).toUpperCase() === value;
+  const parts = object.components.map(jcalOf);
   const isFree =
     object.componentType !== 'VEVENT' ||
-    object.components.every((each) => has(each, 'transp', 'TRANSPARENT') || has(each, 'status', 'CANCELLED'));
-  const subject = String((object.master ?? object.components[0])?.getFirstPropertyValue('summary') ?? '');
+    parts.every((part) => keywordOf(part, 'transp') === 'TRANSPARENT' || keywordOf(part, 'status') === 'CANCELLED');
+  const main = object.master ? jcalOf(object.master) : parts[0];
+  const subject = (main && textOf(main, 'summary')) ?? '';
   return { text, uid, subject, summary: { ...summary, isFree } };
 }

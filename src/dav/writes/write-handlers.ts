@@ -5,7 +5,7 @@
 
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
-import { parseCalendarObject } from '../../calendar/calendar-object.ts';
+import { parsePacked } from '../../calendar/scheduling/packed-attendees.ts';
 import { folderNameOf, isScheduled, isUrlName } from '../../mail/collection-names.ts';
 import type { CollectionIndex } from '../../store/collections/collection-index.ts';
 import { collectionLimits } from '../../store/collections/limits.ts';
@@ -36,7 +36,7 @@ export const writeHandlers = {
       if (previous?.requestKey === key) return resultOf(previous, request.text, request.ifMatch === undefined);
       checkWrite(collection, name, previous, request);
       const text = textToStore(collection, request.text, index, previous);
-      const object = isScheduled(collection) ? parseCalendarObject(text) : undefined;
+      const object = isScheduled(collection) ? parsePacked(text) : undefined;
       const write = { context, collection, key, isCurrent: request.ifMatch?.includes(previous?.etag ?? '') === true };
       const taken = object && !previous ? await copyTakenBy(write, object, request.mayMove === true) : undefined;
       if (object && taken) {

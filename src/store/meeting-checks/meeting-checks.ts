@@ -4,6 +4,7 @@
  * on if the mailbox is elsewhere. A needless or repeated check changes nothing.
  */
 
+import type { Pacer } from '../../base/async/turns.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { collectionOf, ENDED_MEETINGS, folderNameOf, isScheduled } from '../../mail/collection-names.ts';
@@ -79,7 +80,7 @@ export function checksAfter(state: PlanContext, folder: Folder, change: MeetingC
     const own: MeetingCheck = { kind: 'copy', guid, uid, ...(news === 'return' && { isReturned: true }) };
     if (scheduling?.['invited'] !== undefined || isReply) return [own];
     const isAnswer = news === 'answers';
-    if (isAnswer && parties.length > limits.partiesWhoSeeAnswers) return [];
+    if (isAnswer && !sharesAnswers(parties)) return [];
     const isEnded = !written.has(uid);
     const changed: MeetingCheck = { kind: 'changed', guid, uid, parties, isEnded, isAnswer };
     // Parties may have been removed while the meeting was away.
@@ -94,6 +95,12 @@ export function checksAfter(state: PlanContext, folder: Folder, change: MeetingC
 /** The GUIDs among the identities that dav/scheduling/meeting-memory.ts keeps. */
 export function localPartiesOf({ scheduling }: Pick<MeetingHeader, 'scheduling'>): string[] {
   return scheduling?.['parties']?.match(/(?<==)[0-9a-f]{32}/g) ?? [];
+}
+
+/** Whether the copies of these parties get each other's answers by checks. */
+export function sharesAnswers(parties: readonly string[]): boolean {
+  const distinct = new Set<string>();
+  return parties.every((guid) => distinct.add(guid).size <= limits.partiesWhoSeeAnswers);
 }
 
 export class MeetingChecks {
@@ -119,8 +126,10 @@ export class MeetingChecks {
       throw temporaryProblem('Busy', 'Cannot change the meeting: many earlier changes are waiting. Try again later.');
   }
 
-  async add(checks: readonly MeetingCheck[]): Promise<void> {
+  /** With a `pacer`, it yields between records. */
+  async add(checks: readonly MeetingCheck[], pacer?: Pacer): Promise<void> {
     for (let from = 0; from < checks.length; from += limits.checksPerRecord) {
+      if (from > 0) await pacer?.step();
       await this.#port.change((state) => {
         const facts = planChecks(state, checks.slice(from, from + limits.checksPerRecord));
         if (facts.length > 0) this.#port.record(facts);

@@ -3,6 +3,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Row } from '../../../src/admin/command.ts';
 import { execute } from '../../../src/admin/registry.ts';
+import { backgroundLimits } from '../../../src/base/async/background-runner.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { ManualClock } from '../../../src/base/testing/manual-clock.ts';
 import { customersOf } from '../../../src/cluster/register/configuration/customers.ts';
@@ -17,6 +18,7 @@ import { Cluster } from './cluster.ts';
 import { FrontEnd } from './front-end.ts';
 import { HostedGroup } from './hosted-group.ts';
 import { ADMINISTRATORS, CUSTOMERS, HELP_DESK, STORAGE_GROUPS } from './names.ts';
+import { replace } from './replace.ts';
 
 const TICK_MS = 100;
 const MAX_TICKS = 1_200;
@@ -45,6 +47,8 @@ export class World {
   readonly frontEnd: FrontEnd;
   readonly dav: DavClient;
   readonly #turns = new SessionScheduler({ clock: this.clock, sliceMs: 1, yieldTurn: async () => undefined });
+  /** A pause of background work would look like its end, because the clock jumps from round to round. */
+  readonly #restorePauses = replace(backgroundLimits, 'pauseMs', () => 0);
   #outboxIds = '';
 
   constructor() {
@@ -69,6 +73,7 @@ export class World {
   /** Timers need no cancelling: nobody advances the clock any more. */
   close(): void {
     for (const group of this.groups) group.stop();
+    this.#restorePauses();
   }
 
   /** Until then each domain is a customer, except to the commands, for which the register has none. */
