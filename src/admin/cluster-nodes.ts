@@ -1,11 +1,12 @@
 /** Steps shared by adding and evicting a node: computing the new votes, and notifying the hosts. */
 import { isProblem, Problem, temporaryProblem } from '../base/problem.ts';
 import type { Method, ResponseOf } from '../base/wire/method.ts';
+import { chooseVotes, type NodeChange } from '../cluster/quorum/choose-votes.ts';
 import type { AcceptorPlace } from '../cluster/register/document-records.ts';
 import { compose } from '../cluster/register/failover/changes.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
-import { placesOf, type Witness } from '../cluster/votes/acceptor-places.ts';
-import { describePlaces, nodesOf, witnessFrom } from './cluster/quorum.ts';
+import type { Witness } from '../cluster/votes/acceptor-places.ts';
+import { describePlaces, witnessFrom } from './cluster/quorum.ts';
 import type { WitnessParameters } from './cluster/quorum-parameters.ts';
 import type { AcceptorReport, AdminContext, HostReport } from './context.ts';
 import { descriptionMethods } from './host-methods.ts';
@@ -47,14 +48,20 @@ function votingWitness(acceptors: readonly AcceptorReport[]): Witness | undefine
   return undefined;
 }
 
-/** The votes for the new nodes; undefined if a quorum disk or etcd is the only vote. Problem('QuorumInvalid') */
-export function nextPlaces(
+/** The votes after the change; undefined if a quorum disk or etcd is the only vote. Problem('QuorumInvalid') */
+export async function nextPlaces(
+  context: AdminContext,
   acceptors: readonly AcceptorReport[],
-  change: (nodes: readonly string[]) => readonly string[],
+  change: NodeChange,
   { witness }: NextWitness,
-): readonly AcceptorPlace[] | undefined {
+): Promise<readonly AcceptorPlace[] | undefined> {
   if (acceptors.some(({ kind }) => kind === 'disk' || kind === 'etcd')) return undefined;
-  return placesOf({ nodes: change(nodesOf(acceptors)), witness });
+  const [document, hosts] = await Promise.all([context.register(), context.hostReports()]);
+  const down = new Set([
+    ...acceptors.filter(({ failure }) => failure !== null).map(({ name }) => name),
+    ...hosts.filter(({ reachable }) => !reachable).map(({ host }) => host),
+  ]);
+  return chooseVotes({ document, present: acceptors, down, witness }, change);
 }
 
 export async function changeVotes(context: AdminContext, places: readonly AcceptorPlace[] | undefined): Promise<void> {

@@ -42,4 +42,7 @@ export const neededLevel = {
   // [group](docs/guide/distribution-groups.md#delivery-to-members). Below: a message is stored once for every
   // 250 members.
   sharedBodies: 10,
+  // The [replacement of a node](docs/operations/nodes.md#replace-a-node), and a witness log that outlasts an eviction.
+  // Below: `-Replace` is refused, and evicting the last copy that can use a witness log ends that log.
+  nodeReplacement: 10,
 };

@@ -17,6 +17,7 @@ import type { MailboxMoves } from './jobs/mailbox-moves.ts';
 import { OrganisationSync } from './organisation/organisation-sync.ts';
 import { referenceMigrator } from './organisation/reference-migrator.ts';
 import { CopyMaker } from './placement/copy-maker.ts';
+import { nodeArrival } from './placement/node-arrival.ts';
 import { otherCommandHosts } from './security/host-callers.ts';
 import { upgradeFinisher } from './upgrade/upgrade-finisher.ts';
 
@@ -54,6 +55,7 @@ export function openBackgroundTasks(options: Options) {
     ask: (host, method, request) => links.ask(host, method, request),
   });
   const copyMaker = new CopyMaker(common);
+  const ownPlace = nodeArrival(common);
   const credentials = new HostCredentials({
     ...options,
     ask: (host, method, request) => contexts.forBackground().askHost(host, method, request),
@@ -70,6 +72,7 @@ export function openBackgroundTasks(options: Options) {
     void arrivals.seen(document);
     void references.seen(document);
     copyMaker.seen(document);
+    void ownPlace.seen(document);
   };
   return { organisation, arrivals, internet, description, audit, copyMaker, credentials, upgrade, seen };
 }

@@ -3,6 +3,7 @@ import { Problem } from '../../base/problem.ts';
 import { isOn } from '../../cluster/copy-name.ts';
 import { chooseNodes, type NodeChoice } from '../../cluster/placement/choose-nodes.ts';
 import { sharedBy } from '../../cluster/placement/measures.ts';
+import { replacementOf } from '../../cluster/placement/node-replacement.ts';
 import { countedCopies, plannedCopies, spareNodes, unplacedCopies } from '../../cluster/placement/wanted-copies.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
@@ -59,10 +60,12 @@ export function mustAllowCopies(
 
 /** Describes what happens to the copies that `host` had in `before`, with one line for each outcome. */
 export function replacementLines(before: RegisterDocument, after: RegisterDocument, host: string): readonly string[] {
+  const successor = replacementOf(before, host)?.by;
   const fateOf = ({ name, record }: StorageGroup): string => {
     const now = after.storageGroups[name];
     const isReplaced = now !== undefined && unplacedCopies(now) > 0 && plannedCopies(now) >= plannedCopies(record);
     if (!countedCopies(record).includes(host)) return 'Not replaced, as a standby copy';
+    if (successor !== undefined) return `Replaced on ${successor}`;
     if (isReplaced) return 'Replaced on other nodes in the background (see Get-StorageGroupCopyStatus)';
     return spareNodes(after, name).length === 0 ? 'Not replaced, as every other node has a copy' : 'Not replaced';
   };

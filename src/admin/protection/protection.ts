@@ -5,7 +5,7 @@
 import { GIB, MIB } from '../../base/units.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
-import { countingLog, isOnOneMachine, keepersFor } from '../../cluster/register/failover/witness-log.ts';
+import { countingLog, isOnOneMachine, isVacant, keepersFor } from '../../cluster/register/failover/witness-log.ts';
 import { type LogBase, type StorageGroupRecord, traitsOf } from '../../cluster/register/register-document.ts';
 import { type ClusterFacts, isServing, reachableHosts, viewOf } from '../cluster-facts.ts';
 import type { AdminContext, HostCondition } from '../context.ts';
@@ -60,8 +60,9 @@ export function protectionOf(
   const keeper = host === undefined ? undefined : keeperStatus(facts, host, conditions);
   const { base } = record;
   const holders = base?.holders.filter((copy) => mayUseLog(viewOf(facts, group.name, copy), base)) ?? [];
-  const fault = host === undefined || holders.length === 0 ? undefined : writeFault(facts, group, host);
-  const witnessLog = stateOf(facts, group, { hasKeeper: host !== undefined, hasHolder: holders.length > 0, fault });
+  const hasHolder = holders.length > 0 || isVacant(record);
+  const fault = host === undefined || !hasHolder ? undefined : writeFault(facts, group, host);
+  const witnessLog = stateOf(facts, group, { hasKeeper: host !== undefined, hasHolder, fault });
   const isCounting = witnessLog === 'Counting';
   const spansMachines = record.mode !== 'async' && !isOnOneMachine(record.inSync);
   return {
@@ -90,10 +91,10 @@ export function possibleKeepers(facts: ClusterFacts, record: StorageGroupRecord)
   return keepersFor(record, witnessesOf(facts));
 }
 
-/** Whether machines other than the active one have a copy that can be in sync. */
+/** Whether machines other than the active one have a copy that can be in sync, or are to get one (J3). */
 export function hasSecondMachine(record: StorageGroupRecord): boolean {
   const copies = record.copies.filter((copy) => traitsOf(record, copy).standby === undefined);
-  return !record.sharedStorage && copies.length > 1 && !isOnOneMachine(copies);
+  return isVacant(record) || (!record.sharedStorage && copies.length > 1 && !isOnOneMachine(copies));
 }
 
 export function keeperStatus(facts: ClusterFacts, host: string, conditions: readonly HostCondition[]): KeeperStatus {
@@ -177,10 +178,11 @@ function summaryOf(
   // Only an active copy notices that the keeper has lost the log.
   if (state === 'Counting' && !isServed)
     return `the latest mail was written to ${names} and the witness log on ${keeper}`;
-  if (state === 'Counting') return `new mail is on two machines: ${names}, and the witness log on ${keeper}`;
+  const older = isVacant(record) ? `; older mail is on ${names} only, until a new copy is seeded` : '';
+  if (state === 'Counting') return `new mail is on two machines: ${names}, and the witness log on ${keeper}${older}`;
   const disks = record.inSync.length > 1 ? 'two disks of one machine' : 'one machine only';
   if (!hasSecondMachine(record)) return `new mail is on ${disks}: ${names}`;
-  if (record.mode === 'sync-strict' && countingLog(record) === undefined)
+  if (record.mode === 'sync-strict' && countingLog(record) === undefined && !isOnOneMachine(record.copies))
     return `sync-strict refuses new mail, because ${whyNoLog[state]}`;
   return `new mail is on ${disks}, because ${whyNoLog[state]}`;
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { PREVIOUS_LEVEL } from '../../base/format-levels.ts';
 import { execute } from '../registry.ts';
 import { degraded, KEEPER, ownerDead, pairWithKeeper, SECOND, turnLogsOff } from '../testing/degraded-cluster.ts';
 import { type FakeCluster, IDENTITY } from '../testing/fake-cluster.ts';
@@ -64,7 +65,7 @@ test('the owner serves: the log, its keeper and its holder may go, with a warnin
   for (const [command, parameters] of [
     ['Set-Cluster', { WitnessLog: false }],
     ['Remove-ClusterNode', { Identity: KEEPER, Force: true }],
-    ['Remove-ClusterNode', { Identity: SECOND, Force: true }],
+    ['Remove-ClusterNode', { Identity: SECOND, Force: true, NoReplacement: true }],
     ['Disable-StorageGroupCopy', copy],
     ['Update-StorageGroupCopy', { ...copy, DeleteExistingFiles: true }],
   ] as const) {
@@ -72,6 +73,29 @@ test('the owner serves: the log, its keeper and its holder may go, with a warnin
     cluster.silentHosts.clear();
     await run(cluster, command, parameters);
     assert.match(cluster.progress.join('\n'), /^Warning: .* on one machine only until/m, command);
+  }
+});
+
+test('the last holder is evicted: the log keeps counting, as -WhatIf says, until no further copy is wanted', async () => {
+  const cluster = degraded();
+  const { witnessLog } = cluster.group;
+  const status = async () => (await run(cluster, 'Get-StorageGroup')).rows[0] ?? {};
+  const { whatIf } = await run(cluster, 'Remove-ClusterNode', { Identity: SECOND, WhatIf: true });
+  assert.match(whatIf ?? '', /the witness log keeps the new mail.* older mail is on one machine only.*-Replace/);
+  await run(cluster, 'Remove-ClusterNode', { Identity: SECOND });
+  assert.deepEqual(cluster.group.witnessLog, witnessLog);
+  assert.partialDeepStrictEqual(await status(), { WitnessLog: 'Counting', OnTwoMachines: true });
+  await run(cluster, 'Set-StorageGroup', { Identity: IDENTITY, Copies: 1 });
+  assert.partialDeepStrictEqual(await status(), { WitnessLog: 'NotApplicable', OnTwoMachines: false });
+});
+
+test('an eviction cannot keep the log: -WhatIf says that mail will be on one machine', async () => {
+  const [upgrading, off] = [degraded(), pairWithKeeper()];
+  upgrading.formatLevel = PREVIOUS_LEVEL;
+  turnLogsOff(off);
+  for (const cluster of [upgrading, off]) {
+    const { whatIf } = await run(cluster, 'Remove-ClusterNode', { Identity: SECOND, WhatIf: true });
+    assert.match(whatIf ?? '', /all mail in .* is on one machine only/);
   }
 });
 

@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Problem } from '../../base/problem.ts';
 import { copyName, hostOf, LOCAL_PLACE } from '../../cluster/copy-name.ts';
 import { addCopy } from '../../cluster/register/configuration/configuration-changes.ts';
+import { countingLog, isVacant } from '../../cluster/register/failover/witness-log.ts';
 import { traitsOf } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { findStorageGroup, quoted, type StorageGroup, sameName } from '../objects.ts';
@@ -152,8 +153,10 @@ async function nodeCalled(
   if (!report.roles.includes('mailbox'))
     throw cannot(group, host, 'it does not have the mailbox role. Name another host');
   if (!report.reachable) throw cannot(group, host, 'it does not answer. Start it first');
-  // Once a second machine has a copy, sync-strict needs no further one.
-  if (group.record.mode === 'sync-strict' && !isStandby && !hasSecondMachine(group.record)) {
+  // Once a second machine has a copy or a witness log that counts, sync-strict needs no further one.
+  const { record } = group;
+  const hasSecond = isVacant(record) ? countingLog(record) !== undefined : hasSecondMachine(record);
+  if (record.mode === 'sync-strict' && !isStandby && !hasSecond) {
     throw cannot(
       group,
       host,

@@ -3,7 +3,7 @@
  * failover (K1, K4, K5), and the active copy's next step with it (K3, K7).
  */
 import type { WitnessLogRequest, WitnessTerms } from '../copy-control.ts';
-import { countingLog, isOnOneMachine, keepersFor } from '../register/failover/witness-log.ts';
+import { countingLog, isOnOneMachine, isVacant, keepersFor } from '../register/failover/witness-log.ts';
 import { member, type RegisterDocument, type StorageGroupRecord } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 
@@ -54,8 +54,10 @@ export function decidePreparation(
   if (counting !== undefined) return { kind: 'claim', log: counting, timeoutMs };
   if (isLossy) return log && { kind: 'fetch', log, timeoutMs };
   const losesMachine = !isOnOneMachine(group.inSync) && isOnOneMachine(inSync);
-  return losesMachine && keepers.length > 0
-    ? { kind: 'create', keepers, fromLsn: group.hint.lsn, timeoutMs }
+  // J3: the owner has failed between an eviction and the start of its log.
+  const isOwed = isVacant(group) && log === undefined;
+  return (losesMachine || isOwed) && keepers.length > 0
+    ? { kind: 'create', keepers, fromLsn: group.base?.lsn ?? group.hint.lsn, timeoutMs }
     : undefined;
 }
 

@@ -91,7 +91,7 @@ function refuseTaken(
         newcomer,
         'AddressTaken',
         `${name} has the address ${taken}`,
-        `its own with --address and --network; if ${name} is lost, evict it first with Remove-ClusterNode`,
+        `its own with --address and --network; if ${name} is lost, use a token of New-ClusterToken -Replace ${name}`,
       );
   }
 }

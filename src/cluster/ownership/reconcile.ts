@@ -18,8 +18,9 @@ export function reconcile(
   const isSetNew = !isSameSet(group.inSync, active.inSync);
   const areTermsNew = JSON.stringify(witness) !== JSON.stringify(active.witness);
   if (isSetNew || areTermsNew) resource.active = { ...active, inSync: group.inSync, ...(areTermsNew && { witness }) };
-  if (isSetNew) resource.control.inSyncChanged(active.epoch, group.inSync);
+  // The terms come first: they tell the copy whether a smaller set needs a witness log (J3).
   if (areTermsNew) resource.control.witnessChanged(active.epoch, witness ?? null);
+  if (isSetNew) resource.control.inSyncChanged(active.epoch, group.inSync);
   if (resource.isBusy) return undefined;
   const stopped = serverOf(document, resource.storageGroup)?.record.stopped;
   if (stopped !== undefined) return `the server was stopped: ${stopped.reason}`;

@@ -6,6 +6,7 @@
 import { hostOf, placeOf } from '../copy-name.ts';
 import { addCopy, removeCopy } from '../register/configuration/configuration-changes.ts';
 import { compose, withGroup } from '../register/failover/changes.ts';
+import { countingLog, isVacant, withoutBase } from '../register/failover/witness-log.ts';
 import {
   member,
   type RegisterDocument,
@@ -102,14 +103,40 @@ export function chooseNextNode(
   });
 }
 
-/** sync-strict would refuse mail until a first other machine has caught up. So it is a standby copy until then. */
 export function addWantedCopy(document: RegisterDocument, storageGroup: string, node: string): Changed {
   const group = member(document.storageGroups, storageGroup);
   if (group === undefined || unplacedCopies(group) === 0) return undefined;
   if (!spareNodes(document, storageGroup).includes(node)) return undefined;
-  const standby = group.mode === 'sync-strict' && { standby: { replayLagMs: 0, truncationLagMs: 0 } };
-  const added = addCopy(document, storageGroup, node, AWAITS_SEED, { isFilling: true, ...standby });
+  const added = addFillingCopy(document, storageGroup, node);
   return added && compose(document, [() => added, (each) => wantCopies(each, storageGroup, plannedCopies(group))]);
+}
+
+/**
+ * Without a witness log, sync-strict would refuse mail until a first other machine has caught up. So it is a standby
+ * copy until then. It follows the copy `like` in the order of preference, and is activated in the same way.
+ */
+export function addFillingCopy(document: RegisterDocument, storageGroup: string, node: string, like = ''): Changed {
+  const group = member(document.storageGroups, storageGroup);
+  if (group === undefined) return undefined;
+  const isStandby = group.mode === 'sync-strict' && countingLog(group) === undefined;
+  const added = addCopy(document, storageGroup, node, AWAITS_SEED, {
+    isFilling: true,
+    ...(isStandby && { standby: { replayLagMs: 0, truncationLagMs: 0 } }),
+    ...(traitsOf(group, like).isManual && { isManual: true }),
+  });
+  if (added === undefined || !group.copies.includes(like)) return added;
+  const copies = group.copies.toSpliced(group.copies.indexOf(like) + 1, 0, node);
+  return withGroup(document, storageGroup, { ...added.storageGroups[storageGroup]!, copies });
+}
+
+/** Set-StorageGroup -Copies. With no further copy to come, a witness log that waits for one ends. */
+export function setCopyCount(document: RegisterDocument, storageGroup: string, count: number): Changed {
+  const group = member(document.storageGroups, storageGroup);
+  const endsLog = group !== undefined && isVacant(group) && count === 1;
+  return compose(document, [
+    (each) => (endsLog ? withGroup(each, storageGroup, withoutBase(group)) : undefined),
+    (each) => wantCopies(each, storageGroup, count),
+  ]);
 }
 
 /** Called when the copy has caught up. From now on it is an ordinary copy. */

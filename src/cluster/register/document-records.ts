@@ -14,8 +14,19 @@ export interface JoinRecord {
    * Absent: a node without copies. `with-copies`: it also gets what administrators need, and takes copies with that.
    */
   readonly kind?: 'witness' | 'with-copies';
+  /** The node whose place the machine takes. The kind is then `with-copies`. */
+  readonly replaces?: string;
+  /** The roles of that node. Absent: those of the first node. */
+  readonly roles?: readonly string[];
   /** The machine that presented the token first. */
   readonly claimedBy?: Claim;
+}
+
+export interface NodeReplacement {
+  /** The new node. It may have the name of the old one. */
+  readonly by: string;
+  /** The storage groups in which it has yet to be given a copy. */
+  readonly storageGroups: readonly string[];
 }
 
 export interface Claim {

@@ -290,6 +290,8 @@ const joinRecord = fields({
   authority: comment,
   host: optional(name),
   kind: optional(v.picklist(['witness', 'with-copies'])),
+  replaces: optional(name),
+  roles: optional(names),
   claimedBy: optional(fields({ host: name, key: name })),
 });
 
@@ -320,6 +322,7 @@ const documentSchema = v.pipe(
     storageGroups: named(storageGroup, MAX_STORAGE_GROUPS),
     clusteredMailboxServers: named(clusteredMailboxServer, MAX_CLUSTERED_MAILBOX_SERVERS),
     evicted: optional(names),
+    nodeReplacements: optional(named(fields({ by: name, storageGroups: names }), MAX_NODES)),
     locations: optional(named(fields(each(['site', 'rack'], optional(comment))), MAX_NODES)),
     maintenance: optional(named(fields({ sinceMs: count, comment, served: names }), MAX_NODES)),
     places: optional(named(place, MAX_NODES)),

@@ -31,6 +31,7 @@ import type {
   Fork,
   FrontEndState,
   JoinRecord,
+  NodeReplacement,
   PastFailover,
   SoftwareFormats,
   UnverifiedStart,
@@ -119,7 +120,7 @@ export interface CopyTraits {
 export interface LogBase {
   /** The hint at the time when the in-sync set lost its second machine. */
   readonly lsn: number;
-  /** The copies on other machines that hold the log up to that record. Never empty. */
+  /** The copies on other machines that hold the log up to that record. Empty after the last was evicted (J3). */
   readonly holders: readonly string[];
 }
 
@@ -325,6 +326,8 @@ export interface RegisterDocument {
   readonly clusteredMailboxServers: Readonly<Record<string, ClusteredMailboxServerRecord>>;
   /** Nodes that were evicted and not added again. A node that returns finds out here. */
   readonly evicted?: readonly string[];
+  /** The unfinished replacements, by old node (placement/node-replacement.ts). */
+  readonly nodeReplacements?: Readonly<Record<string, NodeReplacement>>;
   /** By host. */
   readonly locations?: Readonly<Record<string, HostLocation>>;
   /** By node. */

@@ -42,9 +42,6 @@ export function textWithoutHost(text: string, path: string, name: string, witnes
   return edited(text, path, name, witness, (config, document) => {
     const { witness: before } = config;
     if (before !== undefined && 'host' in before && before.host === name) document.delete('witness');
-    // Accept a missing witness, since the register has already decided the eviction. A forced quorum evicts several
-    // hosts, which are removed one by one.
-    document.set('lacksWitness', true);
   });
 }
 
@@ -167,7 +164,10 @@ function edited(
   add(config, document);
   if (witness !== undefined && 'etcd' in witness) document.delete('quorumDisk');
   if (witness !== undefined && !document.has('quorumDisk')) document.set('witness', document.createNode(witness));
-  if (document.has('lacksWitness') && !needsWitness(document.toJS() as HostConfig)) document.delete('lacksWitness');
+  // Accept a missing witness, since the register decides the votes. A forced quorum evicts several hosts, which are
+  // removed one by one, and a replacement adds a node before it evicts one.
+  if (needsWitness(document.toJS() as HostConfig)) document.set('lacksWitness', true);
+  else document.delete('lacksWitness');
   return readable(document, config, path);
 }
 

@@ -22,7 +22,7 @@ export interface InSyncMembershipOptions
   readonly mode: ReplicationMode;
   readonly commit: CommitPoint;
   readonly subscriptions: ReadonlyMap<string, Subscription>;
-  readonly witness: Pick<WitnessMembership, 'withLog' | 'counts' | 'mayStart'>;
+  readonly witness: Pick<WitnessMembership, 'withLog' | 'counts' | 'mayStart' | 'neededLsn'>;
   readonly endLsn: () => number;
   readonly hasEnded: () => boolean;
   readonly onCommitted: () => void;
@@ -126,7 +126,20 @@ export class InSyncMembership {
     this.#reportedMeanwhile = inSync;
     if (this.#change !== undefined) return;
     if (!inSync.includes(this.#options.host)) return this.#options.onLost(NOT_IN_SYNC);
-    if (this.#commit.inSyncRecorded(inSync)) this.#options.onCommitted();
+    const evicted = this.#evictedPartner(inSync);
+    if (evicted !== undefined) {
+      this.#shrinkWithout(evicted, 'it was evicted', inSync);
+      this.#reportedMeanwhile = inSync;
+    } else if (this.#commit.inSyncRecorded(inSync)) this.#options.onCommitted();
+  }
+
+  /**
+   * J3: an eviction has left all in-sync copies on one machine, and wants a witness log. Commits keep waiting for the
+   * evicted copy until that log counts, as in a shrink that this copy has asked for.
+   */
+  #evictedPartner(inSync: readonly string[]): string | undefined {
+    if (this.#options.witness.neededLsn === undefined || !isOnOneMachine(inSync)) return undefined;
+    return this.#commit.inSync.find((copy) => !isOnOneMachine([copy, ...inSync]) && !this.#commit.isUndecided(copy));
   }
 
   /**
@@ -160,9 +173,9 @@ export class InSyncMembership {
   }
 
   /** Commits proceed without the copy only after the register has durably recorded the smaller set. */
-  #shrinkWithout(host: string, why: string): void {
+  #shrinkWithout(host: string, why: string, inSync = this.#commit.inSync): void {
     const { requests, storageGroup, epoch, logger, witness } = this.#options;
-    const smaller = this.#commit.inSync.filter((copy) => copy !== host);
+    const smaller = inSync.filter((copy) => copy !== host);
     // Without a majority the request is repeated several times a second, and stays undecided.
     if (!this.#commit.isUndecided(host))
       logger.warn({ peer: host, why }, 'asking the register to take a copy out of the in-sync set');

@@ -7,7 +7,7 @@ import { Problem } from '../../base/problem.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import type { Identity } from '../../platform/certificates/identity.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
-import type { HostConfig, HostEntry } from '../../platform/config/config.ts';
+import { type HostConfig, type HostEntry, needsWitness } from '../../platform/config/config.ts';
 import { hostEntry } from '../../platform/config/config-lookups.ts';
 import { holdsSecretsKey } from '../../platform/config/secrets-key.ts';
 import { clientPortsOf } from './cluster-specification.ts';
@@ -51,7 +51,8 @@ export async function makeNodeFolder(dataFolder: string, node: NewNode, origin: 
 export function nodeConfiguration(known: HostConfig, node: NewNode): HostConfig {
   const config = withFrontEnd(withNode(known, node), known);
   const hasOneVote = known.quorumDisk !== undefined || etcdIn(known) !== undefined;
-  return node.isWitness && !hasOneVote ? { ...config, witness: { host: node.name } } : config;
+  if (node.isWitness && !hasOneVote) return { ...config, witness: { host: node.name } };
+  return needsWitness(config) ? { ...config, lacksWitness: true } : config;
 }
 
 /** A new front end gets the same client ports as the host from which its configuration is derived. */

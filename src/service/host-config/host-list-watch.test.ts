@@ -7,7 +7,8 @@ import { silentLogger } from '../../base/logger.ts';
 import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
 import { evictNode, placeNode } from '../../cluster/register/configuration/configuration-changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
-import { NO_BALLOT } from '../../cluster/votes/acceptor.ts';
+import { encodeRegisterValue } from '../../cluster/register/register-value.ts';
+import { acceptorFrom, NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import { loadConfig } from '../../platform/config/config.ts';
 import { demoNode, demoSpecification } from '../../tools/demo/specification.ts';
@@ -91,4 +92,27 @@ test('list of hosts: a line was edited, and the register agrees: a later key of 
     await learnHosts({ config, register, hostList, clock: stallProofClock, logger: silentLogger });
   }
   assert.equal(belongsTo(config)(other, 'a2'), true);
+});
+
+test('list of hosts: the majority needs a vote that this host has missed: one vote tells its address, and no other', async () => {
+  const dataFolder = clusterFiles.host(root, 'hub1');
+  const config = loadConfig(dataFolder);
+  const options = { config, dataFolder, logger: silentLogger, onChanged: () => undefined };
+  const hostList = new HostList({ ...options, onEvicted: () => assert.fail('nobody is') });
+  const document = { ...empty, places: { [name]: place, hub9: { ...place, address: '127.0.0.99' } } };
+  const accepted = { ballot: NO_BALLOT, value: encodeRegisterValue({ document, writes: {} }) };
+  const places = ['mbx01-node1', 'mbx01-node2', name].map((each) => ({ kind: 'host', name: each }) as const);
+  const acceptors = places.map((each) =>
+    acceptorFrom(each.name, { clusterId, incarnation: 2 }, async () => {
+      if (each.name !== 'mbx01-node2') throw new Error('it is not reached');
+      return { kind: 'state', promised: NO_BALLOT, accepted };
+    }),
+  );
+  const register = { peek: async () => undefined, places, acceptors };
+  const before = config.hosts.map((host) => host.name);
+  await learnHosts({ config, register, hostList, clock: stallProofClock, logger: silentLogger });
+  assert.deepEqual(
+    config.hosts.map((host) => host.name),
+    [...before, name],
+  );
 });

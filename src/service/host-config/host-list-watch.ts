@@ -13,9 +13,11 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { ResponseOf } from '../../base/wire/method.ts';
-import { hostsToLearn, withPorts } from '../../cluster/register/configuration/known-hosts.ts';
+import type { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
+import { hostsToLearn, type KnownHost, withPorts } from '../../cluster/register/configuration/known-hosts.ts';
 import type { Register } from '../../cluster/register/register.ts';
-import { isEvicted, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { type HostPlace, isEvicted, member, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { parseRegisterValue } from '../../cluster/register/register-value.ts';
 import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { type HostConfig, rolesSchema } from '../../platform/config/config.ts';
@@ -24,7 +26,7 @@ import { takesCommands } from '../security/host-callers.ts';
 import type { HostKeys } from '../security/host-keys.ts';
 import { addressesOf } from './config-edits.ts';
 import { without } from './config-updates.ts';
-import type { HostList } from './host-list.ts';
+import type { AddHostRequest, HostList } from './host-list.ts';
 
 const POLL_INTERVAL_MS = 3_000;
 const PEEK_TIMEOUT_MS = 2_000;
@@ -32,7 +34,7 @@ const READ_TIMEOUT_MS = 3_000;
 
 export interface HostListWatchOptions {
   readonly config: HostConfig;
-  readonly register: Pick<Register, 'peek'>;
+  readonly register: Pick<Register, 'peek'> & Partial<Pick<AcceptorSet, 'acceptors' | 'places'>>;
   readonly hostList: HostList;
   /** Gets the document of each poll. */
   readonly onSeen?: (document: RegisterDocument) => void;
@@ -109,7 +111,7 @@ function noQuorum({ host }: HostConfig): Problem {
 export async function learnHosts(options: HostListWatchOptions): Promise<void> {
   const { config, register, hostList, onSeen, keys: ownKeys } = options;
   const peeked = await register.peek(scaledTimeout(PEEK_TIMEOUT_MS));
-  if (peeked === undefined) return;
+  if (peeked === undefined) return await learnVotingHosts(options);
   onSeen?.(peeked.document);
   // A node also gets this from its cluster service, several times a second.
   if (isEvicted(peeked.document, config.host)) return hostList.evictedByRegister();
@@ -123,16 +125,40 @@ export async function learnHosts(options: HostListWatchOptions): Promise<void> {
   for (const { name, place } of add) {
     // Skip this host if it has moved: it publishes its address (edited-config.ts), which the register may still lack.
     if ((name === config.host && hostList.hasMoved) || past.includes(name)) continue;
-    const { address, clusterPort, key } = place;
-    // The host may have got copies and addresses since it was added, and every host was notified of those.
     const before = known.find((host) => host.name === name);
-    const copyPorts = { ...before?.copyPorts, ...withPorts(peeked.document, place).copyPorts };
-    const addresses = { ...before?.addresses, ...place.addresses };
-    const where = { name, address, clusterPort, copyPorts, roles: v.parse(rolesSchema, place.roles) };
-    const entry = key === undefined ? where : { ...where, key };
-    changes.push(hostList.add({ entry, addresses, version: peeked.document.version, ...witness }));
+    changes.push(hostList.add({ ...additionOf(peeked.document, name, place, before), ...witness }));
   }
   if (keys.length > 0) changes.push(hostList.saveKeys(new Map(keys.map(({ name, key }) => [name, key]))));
   await Promise.all(changes);
   await ownKeys?.look(peeked.document);
+}
+
+/**
+ * The majority may need a vote that was added while this host was down. So the address of such a host is taken from any
+ * one vote of the present set.
+ */
+async function learnVotingHosts({ config, register, hostList }: HostListWatchOptions): Promise<void> {
+  const { acceptors = [], places = [] } = register;
+  const voting = places.filter(({ kind }) => kind === 'host' || kind === 'process');
+  const unknown = voting.filter(({ name }) => config.hosts.every((host) => host.name !== name));
+  if (unknown.length === 0) return;
+  const replies = await Promise.allSettled(acceptors.map((acceptor) => acceptor.peek()));
+  const [document] = replies
+    .flatMap((reply) => (reply.status === 'fulfilled' ? (reply.value.accepted ?? []) : []))
+    .map(({ value }) => parseRegisterValue(value).document)
+    .sort((one, other) => other.version - one.version);
+  if (document === undefined) return;
+  for (const { name } of unknown) {
+    const place = member(document.places ?? {}, name);
+    if (place !== undefined) await hostList.add(additionOf(document, name, place));
+  }
+}
+
+function additionOf(document: RegisterDocument, name: string, place: HostPlace, before?: KnownHost): AddHostRequest {
+  const { address, clusterPort, key } = place;
+  // The host may have got copies and addresses since it was added, and every host was notified of those.
+  const copyPorts = { ...before?.copyPorts, ...withPorts(document, place).copyPorts };
+  const addresses = { ...before?.addresses, ...place.addresses };
+  const where = { name, address, clusterPort, copyPorts, roles: v.parse(rolesSchema, place.roles) };
+  return { entry: key === undefined ? where : { ...where, key }, addresses, version: document.version };
 }

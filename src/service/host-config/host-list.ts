@@ -44,7 +44,7 @@ export interface AddHostRequest {
 export type RemoveHostRequest = RequestOf<typeof descriptionMethods.removeHost>;
 
 /** Whether a vote or a copy has written to the folder. A folder that was prepared for a new node has no state yet. */
-function holdsState(dataFolder: string): boolean {
+export function holdsState(dataFolder: string): boolean {
   const copies = entriesOf(hostFiles.copies(dataFolder)).map((name) => hostFiles.copy(dataFolder, name));
   return [hostFiles.acceptor(dataFolder), ...copies].some((folder) => entriesOf(folder).length > 0);
 }

@@ -193,3 +193,24 @@ test("join listener: a witness: gets no secrets.key, and the authority's key lea
   assert.equal(cluster.joining?.[id]?.authority, '');
   await ask('add', request);
 });
+
+test('join listener: a successor with the name or address of the old node: that must be off, and is evicted first', async () => {
+  const OLD = 'mbx01-node2';
+  for (const [own, evicts] of [
+    [{ name: OLD }, true],
+    [{ cards: ['127.0.9.2'] }, true],
+    [{}, false],
+  ] as const) {
+    const { cluster, commands, ask } = openFrontEnd();
+    const id = joinTokenId(SECRET);
+    cluster.joining = { [id]: { ...(cluster.joining?.[id] ?? assert.fail()), kind: 'with-copies', replaces: OLD } };
+    const request = await requestOf({ ...own, cards: 'cards' in own ? [...own.cards] : ['127.0.9.3'] });
+    if (evicts) await assert.rejects(ask('plan', request), { message: /mbx01-node2: it is running/ });
+    cluster.silentHosts.add(OLD);
+    const plan = v.parse(planSchema, await ask('plan', request));
+    assert.deepEqual(commands, []);
+    const stopGreeting = await greetAt([plan.address], plan.clusterPort, request.greeting);
+    await ask('certify', request).finally(stopGreeting);
+    assert.deepEqual(commands, evicts ? [{ command: 'Remove-ClusterNode', parameters: { Identity: OLD } }] : []);
+  }
+});

@@ -21,14 +21,19 @@ import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
 import { addressOwners } from '../../cluster/addresses/address-owners.ts';
 import { claimJoinRecord, finishJoinRecord, usableRecord } from '../../cluster/join/join-records.ts';
 import { type NewcomerPlace, placeOfNewcomer } from '../../cluster/join/newcomer.ts';
+import { beginReplacement } from '../../cluster/placement/node-replacement.ts';
+import type { NodeChange } from '../../cluster/quorum/choose-votes.ts';
 import type { JoinRecord } from '../../cluster/register/document-records.ts';
 import { provenKey } from '../../platform/certificates/certificates.ts';
-import { type HostConfig, hostNameSchema } from '../../platform/config/config.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { type HostConfig, hostNameSchema, parseConfig, rolesSchema } from '../../platform/config/config.ts';
+import { textWithoutHost } from '../../platform/config/config-edit.ts';
 import { hostEntry } from '../../platform/config/config-lookups.ts';
 import { portsOf } from '../../platform/network/channels/endpoints.ts';
 import type { CommandSource } from '../command-source.ts';
 import { type NewNode, nodeConfiguration } from '../formation/make-node.ts';
 import { withEtcd } from '../formation/reach-etcd.ts';
+import { addressesOf } from '../host-config/config-edits.ts';
 import { certifyHost } from './certify-host.ts';
 import { clusterAuthority } from './cluster-authority.ts';
 import {
@@ -153,18 +158,22 @@ export class JoinListener {
   }
 
   async #plan(guest: Guest, context: AdminContext): Promise<JoinPlan> {
-    this.#refuseKnown(guest);
-    const place = this.#placeOf(guest);
-    const { kind } = guest.record;
+    const displaced = this.#displacedBy(guest);
+    if (displaced !== undefined && guest.record.claimedBy === undefined) await mustBeDown(context, displaced);
+    const known = this.#configWithout(displaced);
+    refuseKnown(guest, known);
+    const place = placeOf(guest, known);
+    const { kind, replaces } = guest.record;
     const acceptors = await context.acceptorReports();
     const etcd = acceptors[0]?.etcd;
-    if (kind !== 'witness') await mustHaveMajority(context, acceptors, place.name, kind === 'with-copies');
+    const change = { joining: place.name, leaving: replaces };
+    if (kind !== 'witness') await mustHaveMajority(context, acceptors, change, kind === 'with-copies');
     else if (etcd !== undefined)
       throw new Problem(
         'WitnessNotNeeded',
         'Cannot join as a witness: the register is in etcd, which needs none. Use a token without -Witness.',
       );
-    const config = nodeConfiguration(this.#options.config, { ...place, ...rolesOf(guest) });
+    const config = nodeConfiguration(known, { ...place, ...rolesOf(guest) });
     const document = await context.register();
     const owners = addressOwners(document).map(([, owner]) => owner);
     const movesAddress = kind !== 'witness' && owners.some((each) => each.addresses?.length && !each.addressCommand);
@@ -179,20 +188,29 @@ export class JoinListener {
     };
   }
 
-  /** Refuses to issue a certificate in the name of an existing host. Problem('NodeExists' | 'NameMissing') */
-  #refuseKnown({ request, record, key }: Guest): void {
-    const name = nameOf(request, record);
-    const present = this.#options.config.hosts.find((host) => host.name.toLowerCase() === name.toLowerCase());
-    const isItself = record.claimedBy?.key === key && record.claimedBy.host === name;
-    if (present !== undefined && !isItself && present.key !== key) throw exists(name, present.address);
+  /** The node that the machine replaces, if it takes that node's name or an address. The two cannot both be members. */
+  #displacedBy(guest: Guest): string | undefined {
+    const { config } = this.#options;
+    const old = config.hosts.find(({ name, key }) => name === guest.record.replaces && key !== guest.key);
+    if (old === undefined) return undefined;
+    const { name, address, addresses } = placeOf(guest, this.#configWithout(old.name));
+    const taken = [old.address, ...Object.values(addressesOf(config, old.name))];
+    const takesAddress = [address, ...Object.values(addresses)].some((each) => taken.includes(each));
+    return takesAddress || name.toLowerCase() === old.name.toLowerCase() ? old.name : undefined;
   }
 
-  /** Problem('NameMissing'), and the Problems of placeOfNewcomer about the machine's addresses. */
-  #placeOf({ request, record }: Guest): NewcomerPlace {
-    const { config } = this.#options;
-    const hosts = config.hosts.map((host) => ({ ...host, isNode: host.roles.includes('mailbox') }));
-    const newcomer = { ...request, name: nameOf(request, record), isNode: record.kind !== 'witness' };
-    return placeOfNewcomer(newcomer, { networks: config.networks, hosts });
+  #configWithout(host: string | undefined): HostConfig {
+    const { config, dataFolder } = this.#options;
+    if (host === undefined) return config;
+    const path = hostFiles.config(dataFolder);
+    return parseConfig(textWithoutHost(JSON.stringify(config), path, host, undefined), path);
+  }
+
+  /** Runs commands for the machine, so that the audit log has them. */
+  #runnerFor({ name, address }: NewcomerPlace, reportProgress: (line: string) => void): Run {
+    const way = { from: `${name}, which joins`, source: 'Join', address } as const;
+    return (command, parameters, onProgress = reportProgress) =>
+      this.#options.command(Buffer.from(JSON.stringify({ command, parameters })), way, onProgress);
   }
 
   async #certify(guest: Guest, context: AdminContext): Promise<object> {
@@ -203,6 +221,12 @@ export class JoinListener {
     if (key === undefined) throw joined(name);
     await mustReach(node, clusterPort, guest.request.greeting, config);
     await this.#claim(guest, name, context);
+    const displaced = this.#displacedBy(guest);
+    if (displaced !== undefined) {
+      // The record keeps the list of the old node's copies.
+      await context.changeRegister((document) => beginReplacement(document, displaced, name));
+      await this.#runnerFor(node, () => undefined)('Remove-ClusterNode', { Identity: displaced });
+    }
     logger.warn({ host: name, address, by: config.host }, 'a machine gets a certificate of this cluster');
     const { certificate } = clusterAuthority(dataFolder);
     const owners = addressOwners(await context.register());
@@ -225,14 +249,13 @@ export class JoinListener {
   }
 
   async #add(guest: Guest, context: AdminContext, reportProgress: (line: string) => void): Promise<object> {
-    const place = this.#placeOf(guest);
+    const place = placeOf(guest, this.#options.config);
     await this.#claim(guest, place.name, context);
     const NetworkAddresses = Object.entries(place.addresses).map(([network, there]) => `${network}=${there}`);
-    const parameters = { Identity: place.name, Address: place.address, NetworkAddresses };
-    const way = { from: `${place.name}, which joins`, source: 'Join', address: place.address } as const;
-    const run: Run = (command, given, onProgress = reportProgress) =>
-      this.#options.command(Buffer.from(JSON.stringify({ command, parameters: given })), way, onProgress);
-    const { kind } = guest.record;
+    const { kind, replaces, roles } = guest.record;
+    const replacing = replaces !== undefined && { Replace: replaces, Roles: roles };
+    const parameters = { Identity: place.name, Address: place.address, NetworkAddresses, ...replacing };
+    const run = this.#runnerFor(place, reportProgress);
     const finish = () => context.changeRegister((document) => finishJoinRecord(document, guest.id));
     // A witness must never read a register in which its own token opens the authority's key.
     if (kind === 'witness') await finish();
@@ -242,14 +265,38 @@ export class JoinListener {
     const storageGroups = Object.entries(clusteredMailboxServers).flatMap(([server, record]) =>
       record.storageGroups.map((group) => `${server}\\${group}`),
     );
-    return { storageGroups, kind };
+    return { storageGroups, kind, replaces };
   }
 }
 
 type Run = (command: string, parameters: object, onProgress?: (line: string) => void) => Promise<unknown>;
 
-function rolesOf({ record }: Guest): Pick<NewNode, 'roles' | 'isWitness'> {
-  return record.kind === 'witness' ? { roles: ['witness'], isWitness: true } : {};
+function rolesOf({ record: { kind, roles } }: Guest): Pick<NewNode, 'roles' | 'isWitness'> {
+  if (kind === 'witness') return { roles: ['witness'], isWitness: true };
+  return roles === undefined ? {} : { roles: v.parse(rolesSchema, roles) };
+}
+
+/** Refuses to issue a certificate in the name of an existing host. Problem('NodeExists' | 'NameMissing') */
+function refuseKnown({ request, record, key }: Guest, { hosts }: HostConfig): void {
+  const name = nameOf(request, record);
+  const present = hosts.find((host) => host.name.toLowerCase() === name.toLowerCase());
+  const isItself = record.claimedBy?.key === key && record.claimedBy.host === name;
+  if (present !== undefined && !isItself && present.key !== key) throw exists(name, present.address);
+}
+
+/** Problem('NameMissing'), and the Problems of placeOfNewcomer about the machine's addresses. */
+function placeOf({ request, record }: Guest, config: HostConfig): NewcomerPlace {
+  const hosts = config.hosts.map((host) => ({ ...host, isNode: host.roles.includes('mailbox') }));
+  const newcomer = { ...request, name: nameOf(request, record), isNode: record.kind !== 'witness' };
+  return placeOfNewcomer(newcomer, { networks: config.networks, hosts });
+}
+
+/** Problem('NodeExists') */
+async function mustBeDown(context: AdminContext, old: string): Promise<void> {
+  if ((await context.hostReports()).some(({ host, reachable }) => host === old && reachable)) {
+    const next = 'Give another name and address with --name and --address, or switch it off';
+    throw new Problem('NodeExists', `Cannot take the name or address of ${old}: it is running. ${next}.`);
+  }
 }
 
 /** A host must be known before it can be named the witness. With an odd number of nodes it does not vote yet. */
@@ -302,12 +349,13 @@ function nameOf({ name, machineName }: JoinRequest, { host }: JoinRecord): strin
 async function mustHaveMajority(
   context: AdminContext,
   acceptors: readonly AcceptorReport[],
-  name: string,
+  change: NodeChange,
   mayWait: boolean,
 ): Promise<void> {
+  const { joining: name } = change;
   const next = await nextWitness(context, {}, acceptors);
   try {
-    nextPlaces(acceptors, (nodes) => [...new Set([...nodes, name])], next);
+    await nextPlaces(context, acceptors, change, next);
   } catch (error) {
     if (!isProblem(error, 'QuorumInvalid')) throw error;
     if (mayWait && next.witness === undefined) {
@@ -323,7 +371,7 @@ async function mustHaveMajority(
 function exists(name: string, address: string): Problem {
   return new Problem(
     'NodeExists',
-    `Cannot join as ${name}: a host of this name is at ${address}. Give another name with --name; if that one is lost, evict it first with Remove-ClusterNode.`,
+    `Cannot join as ${name}: a host of this name is at ${address}. Give another name with --name; if that one is lost, use a token of New-ClusterToken -Replace ${name}.`,
   );
 }
 

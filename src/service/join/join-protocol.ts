@@ -98,4 +98,6 @@ export const certifiedSchema = v.object({
 
 export type CertifiedHost = v.InferOutput<typeof certifiedSchema>;
 
-export const addedSchema = v.object({ storageGroups: v.array(v.string()), kind });
+export const addedSchema = v.object({ storageGroups: v.array(v.string()), kind, replaces: v.optional(v.string()) });
+
+export type AddedHost = v.InferOutput<typeof addedSchema>;

@@ -21,6 +21,7 @@ import type { RestoredLog, RestoredLogs } from './restored-epoch.ts';
 export function forNewMachines(described: RegisterDocument, clusterId: string): RegisterDocument {
   const {
     evicted: _gone,
+    nodeReplacements: _replacements,
     places: _places,
     keys: _keys,
     votes: _votes,

@@ -17,14 +17,21 @@ import { removeFile } from '../../platform/disk/folders.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
 import { makeHostFolder } from '../../service/formation/form-cluster.ts';
 import { refuseEvicted } from '../../service/host-config/host-list.ts';
-import type { CertifiedHost } from '../../service/join/join-protocol.ts';
+import { type AddedHost, addedSchema, type CertifiedHost } from '../../service/join/join-protocol.ts';
 
 const requestedKey = v.strictObject({ key: v.string(), proof: v.string() });
-const noteSchema = v.strictObject({ format: v.literal(1), host: requestedKey, clients: requestedKey });
+const noteSchema = v.strictObject({
+  format: v.literal(1),
+  host: requestedKey,
+  clients: requestedKey,
+  added: v.optional(addedSchema),
+});
 
 export interface JoinKeys {
   readonly host: RequestedKey;
   readonly clients: RequestedKey;
+  /** The cluster's last response. With it a join resumes without the token, which may expire during the seed. */
+  readonly added?: AddedHost | undefined;
 }
 
 /**
@@ -38,8 +45,8 @@ export async function keysFor(dataFolder: string): Promise<JoinKeys> {
 }
 
 /** Call this before sending the keys to the cluster, so that an interrupted join resumes with the same ones. */
-export function saveKeys(dataFolder: string, keys: JoinKeys): void {
-  replaceFile(hostFiles.joining(dataFolder), JSON.stringify({ format: 1, host: keys.host, clients: keys.clients }));
+export function saveKeys(dataFolder: string, { host, clients, added }: JoinKeys): void {
+  replaceFile(hostFiles.joining(dataFolder), JSON.stringify({ format: 1, host, clients, added }));
 }
 
 export function isBegun(dataFolder: string): boolean {

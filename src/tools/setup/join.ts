@@ -6,8 +6,6 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import type * as v from 'valibot';
-import type { Row } from '../../admin/command.ts';
 import { retry } from '../../base/async/retry.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { type JoinToken, parseJoinToken } from '../../cluster/join/join-token.ts';
@@ -22,7 +20,9 @@ import { removeFolder } from '../../platform/disk/folders.ts';
 import { cardAddresses } from '../../platform/network/network-cards.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { setTimeoutScale } from '../../platform/process/timeout-scale.ts';
+import { holdsState } from '../../service/host-config/host-list.ts';
 import {
+  type AddedHost,
   addedSchema,
   type CertifiedHost,
   certifiedSchema,
@@ -34,9 +34,10 @@ import {
 import { greetAt } from '../../service/join/reachability-check.ts';
 import { parseArguments, usageError, type Values } from './arguments.ts';
 import { askCluster, ownAddress } from './join-client.ts';
+import { awaitReplacement, takeCopies, testFailovers } from './join-copies.ts';
 import { fillJoinFolder, forgetKeys, isBegun, type JoinKeys, joinedHost, keysFor, saveKeys } from './join-folder.ts';
 import { warnIfSlow } from './machine-speed.ts';
-import { OwnCluster, type Print, repeatIfUnanswered } from './own-cluster.ts';
+import { OwnCluster, type Print, repeatDuringOutage } from './own-cluster.ts';
 import { obstaclesTo, refuseObstacles } from './preflight-checks.ts';
 import { isOwnOnly } from './setup-answers.ts';
 import { dataFolderFrom, isSystemService, keepRunning, startService } from './start-service.ts';
@@ -71,16 +72,19 @@ export async function runJoin(words: readonly string[], print: Print): Promise<v
   const movesAddress = begun === undefined ? await makeFolderOfHost(joining) : await movesAddressOf(joining);
   const service = await startService(dataFolder, movesAddress);
   const cluster = new OwnCluster(dataFolder);
+  // Once the host has a vote or a copy, stopping it could cost the quorum.
+  const mayBeNeeded = (): boolean => holdsState(dataFolder);
   const becomeHost = async (): Promise<void> => {
-    const added = await beAdded(joining).catch(async (error: unknown) => {
-      // This host's vote may already count. So after a temporary error the service keeps running, and the same command
-      // can resume later.
-      if (!isProblem(error) || !error.temporary) await service.stop();
-      throw error;
-    });
+    const added =
+      keys.added ??
+      (await beAdded(joining).catch(async (error: unknown) => {
+        if (isProblem(error) && !error.temporary && !mayBeNeeded()) await service.stop();
+        throw error;
+      }));
+    saveKeys(dataFolder, { ...keys, added });
     await finish(joining, added, cluster);
   };
-  await keepRunning(service, becomeHost, print).finally(() => cluster.close());
+  await keepRunning(service, becomeHost, print, mayBeNeeded).finally(() => cluster.close());
 }
 
 async function describeSelf(values: Values, token: JoinToken): Promise<Self> {
@@ -138,6 +142,7 @@ async function planWithWitness(joining: Joining): Promise<JoinPlan> {
 
 /** Only a systemd service must be given the right to move addresses before it starts. */
 async function movesAddressOf(joining: Joining): Promise<boolean> {
+  if (joining.keys.added !== undefined) return false;
   return isSystemService(joining.dataFolder) && (await askForPlan(joining)).movesAddress === true;
 }
 
@@ -216,49 +221,22 @@ function placesIn({ address, addresses }: JoinPlan): readonly string[] {
   return [...new Set([address, ...Object.values(addresses)])];
 }
 
-type Added = v.InferOutput<typeof addedSchema>;
-
-function beAdded(joining: Joining): Promise<Added> {
+function beAdded(joining: Joining): Promise<AddedHost> {
   const question = { method: 'add', answer: addedSchema, timeoutMs: joinLimits.guestMs } as const;
-  return askCluster(joining.token, { ...question, request: requestOf(joining) }, joining.print);
+  const ask = () => askCluster(joining.token, { ...question, request: requestOf(joining) }, joining.print);
+  return repeatDuringOutage(machineClock, ask, joining.print);
 }
 
-async function finish({ dataFolder, print }: Joining, { storageGroups, kind }: Added, cluster: OwnCluster) {
+async function finish({ dataFolder, print }: Joining, added: AddedHost, cluster: OwnCluster): Promise<void> {
+  const { storageGroups, kind, replaces } = added;
   const { host } = loadConfig(dataFolder);
-  if (kind === 'with-copies') await takeCopies(cluster, host, storageGroups, print);
+  if (replaces !== undefined) await awaitReplacement(cluster, host, replaces, print);
+  else if (kind === 'with-copies') await takeCopies(cluster, host, storageGroups, print);
+  if (kind === 'with-copies') await testFailovers(cluster, host, print);
   forgetKeys(dataFolder);
+  if (replaces !== undefined) print(`${host} has replaced ${replaces}`);
   if (kind === 'witness') print(`${host} is the witness`);
   if (kind !== undefined) return;
   print('It has no copy of the mail yet. To add one, run this where you administer the cluster:');
   for (const group of storageGroups) print(`  holdfast Enable-StorageGroupCopy '${group}' -StandbyMachine ${host}`);
-}
-
-/**
- * For -WithCopies: seeds this node and tests a failover to it. `storageGroups` are given as `server\name`. Each step
- * may be repeated. Problem('FailoverTestFailed'), or a command's Problem.
- */
-async function takeCopies(cluster: OwnCluster, host: string, storageGroups: readonly string[], print: Print) {
-  const has = (row: Row | undefined, column: string): boolean => [row?.[column]].flat().includes(host);
-  for (const Identity of storageGroups) {
-    const enable = () => cluster.run('Enable-StorageGroupCopy', { Identity, StandbyMachine: host }, print);
-    try {
-      await repeatIfUnanswered(machineClock, enable, print);
-    } catch (error) {
-      if (!isProblem(error, 'CopyRefused')) throw error;
-      if (!has((await cluster.run('Get-StorageGroup', { Identity }))[0], 'Copies')) throw error;
-    }
-  }
-  const isHealthy = (row: Row): boolean => row['CCRTargetNode'] !== host || row['SummaryCopyStatus'] === 'Healthy';
-  const isInSync = (row: Row): boolean => row['Mode'] === 'async' || has(row, 'InSyncCopies');
-  await cluster.until('Get-StorageGroup', (rows) => rows.every(isInSync), `the copies on ${host} are not in sync`);
-  await cluster.until('Get-StorageGroupCopyStatus', (rows) => rows.every(isHealthy), 'a copy is not Healthy');
-  print(`${host} has all mail. Testing a failover, which takes some seconds`);
-  for (const server of new Set(storageGroups.map((group) => group.slice(0, group.indexOf('\\'))))) {
-    const moves = await cluster.run('Test-Failover', { Identity: server });
-    if (moves.some((move) => move['Lost'] !== 0 || move['Doubled'] !== 0)) {
-      const state = 'messages were lost or duplicated in Test-Failover. Get-FailoverTest has the result';
-      throw new Problem('FailoverTestFailed', `Cannot confirm that ${server} fails over: ${state}.`);
-    }
-    print(`Test-Failover has passed: ${server} moved to ${String(moves[0]?.['To'])} and back without loss`);
-  }
 }

@@ -9,18 +9,27 @@ import { machineClock } from '../../platform/process/machine.ts';
 import { AdminClient, findCluster } from '../shell/admin-client.ts';
 
 const WAIT = { limitMs: 5 * 60_000, pauseMs: 250 };
-const REPEAT = { times: 3, pauseMs: 2_000 };
+const REPEAT = { times: 90, pauseMs: 2_000 };
+const OUTAGES: ReadonlySet<string> = new Set([
+  'ClusterUnreachable',
+  'NoQuorum',
+  'NotActive',
+  'OutcomeUnknown',
+  'VotesChanged',
+  'VotesNotMoved',
+]);
 
 export type Print = (line: string) => void;
 
 /**
- * For a step that is safe to repeat. The other hosts may notice the end of an interrupted run only after the next run
- * has started, and then drop their new connections to this host.
+ * For a step that is safe to repeat. It outlasts the restart of a host. Also, the other hosts may notice the end of an
+ * interrupted run only after the next run has started, and then drop their new connections to this host.
  */
-export function repeatIfUnanswered<T>(clock: Clock, step: () => Promise<T>, print: Print): Promise<T> {
+export function repeatDuringOutage<T>(clock: Clock, step: () => Promise<T>, print: Print): Promise<T> {
   return retry(clock, step, (error, retries) => {
-    if (!isUnanswered(error) || retries >= REPEAT.times) return undefined;
-    print('A host did not answer. Trying again');
+    const isOutage = isUnanswered(error) || (isProblem(error) && OUTAGES.has(error.code));
+    if (!isOutage || retries >= REPEAT.times) return undefined;
+    if (retries === 0) print('A host did not answer. Trying again');
     return REPEAT.pauseMs;
   });
 }
@@ -44,6 +53,7 @@ export class OwnCluster {
     isSo: (rows: readonly Row[]) => boolean,
     state: string,
     parameters: Record<string, unknown> = {},
+    wait = WAIT,
   ): Promise<void> {
     let reason = '';
     const look = async (): Promise<boolean> => {
@@ -56,7 +66,7 @@ export class OwnCluster {
         return false;
       }
     };
-    if (await pollUntil(machineClock, WAIT, look)) return;
+    if (await pollUntil(machineClock, wait, look)) return;
     const next = `${command} shows details. Then run this command again: it continues where it stopped`;
     throw temporaryProblem('NotReady', `Cannot continue: ${state}${reason}. ${next}.`);
   }

@@ -64,19 +64,32 @@ export async function startService(dataFolder: string, movesAddress: boolean): P
 }
 
 /**
- * Runs `work` while the service runs. A service that is a child of this command is stopped if `work` fails, and
- * otherwise keeps running until the command is stopped.
+ * Runs `work` while the service runs. A service that is a child of this command then keeps running until the command is
+ * stopped. If `work` fails, it is stopped, unless the cluster `mayNeed` it.
  */
-export async function keepRunning(service: StartedService, work: () => Promise<void>, print: (line: string) => void) {
+export async function keepRunning(
+  service: StartedService,
+  work: () => Promise<void>,
+  print: (line: string) => void,
+  mayNeed = (): boolean => false,
+): Promise<void> {
+  const later = `${PROGRAM_NAME} host --data ${service.dataFolder}`;
+  const stay = async (): Promise<void> => {
+    if (service.isBelow) print(`It runs until this command is stopped. Later start it with: ${later}`);
+    await service.ended;
+  };
   try {
     await Promise.race([work(), service.failed]);
   } catch (error) {
-    if (service.isBelow) await service.stop();
+    if (!service.isBelow || isProblem(error, 'Interrupted') || isProblem(error, 'HostStopped')) throw error;
+    if (mayNeed()) {
+      print(messageOf(error));
+      print('The cluster may need this host, so it keeps running. To continue, run the same command beside this one');
+      await stay();
+    } else await service.stop();
     throw error;
   }
-  const later = `${PROGRAM_NAME} host --data ${service.dataFolder}`;
-  if (service.isBelow) print(`It runs until this command is stopped. Later start it with: ${later}`);
-  await service.ended;
+  await stay();
 }
 
 async function allowAddresses(): Promise<void> {

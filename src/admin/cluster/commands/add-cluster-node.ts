@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { RequestOf } from '../../../base/wire/method.ts';
 import { refuseDuringReplacement } from '../../../cluster/credentials/replacement.ts';
+import { beginReplacement } from '../../../cluster/placement/node-replacement.ts';
 import { addMachine, placeNode, readmitNode } from '../../../cluster/register/configuration/configuration-changes.ts';
 import type { AcceptorPlace } from '../../../cluster/register/document-records.ts';
 import { changeAll, changeVotes, nextPlaces, nextWitness, notifyReachableHosts } from '../../cluster-nodes.ts';
@@ -18,6 +19,7 @@ import { networkCalled } from '../../network-facts.ts';
 import { sameName } from '../../objects.ts';
 import { addressOfMachine, name, nameOfHost } from '../../parameters/schemas.ts';
 import { registerHostKey } from '../host-key.ts';
+import { inheritCopies, replaceableNode, rolesOfNode } from '../node-replacement.ts';
 import { witnessParameters } from '../quorum-parameters.ts';
 
 const port = z.int().min(1).max(65_535).optional();
@@ -30,7 +32,7 @@ export const addClusterNode = declareCommand({
   name: 'Add-ClusterNode',
   synopsis: 'Adds a node to the cluster.',
   description:
-    "The machine's service must already be running, with a certificate from this cluster's CA in its data folder. Every host adds the node to its holdfast.yaml without a restart; the node then gets a vote and becomes one of the redundant machines. An unreachable host reads the change from the register when it returns. The node has no copy yet: add one with Enable-StorageGroupCopy. If the command is interrupted, run it again. With -Roles it adds a hub, a front end or a witness, without a copy or a vote. For an existing host, it registers the current certificate, after `init-host` has recreated the host's folder.",
+    "The machine's service must already be running, with a certificate from this cluster's CA in its data folder. Every host adds the node to its holdfast.yaml without a restart; the node then gets a vote and becomes one of the redundant machines. An unreachable host reads the change from the register when it returns. If another node is down, the witness keeps its vote, and that node has none until it returns. Without -Replace the node has no copy yet: add one with Enable-StorageGroupCopy. If the command is interrupted, run it again. With -Roles it adds a hub, a front end or a witness, without a copy or a vote. For an existing host, it registers the current certificate, after `init-host` has recreated the host's folder.",
   parameters: () =>
     z.strictObject({
       Identity: nameOfHost('The name of the host, as in its certificate.'),
@@ -45,6 +47,7 @@ export const addClusterNode = declareCommand({
       CopyPort: port.describe(
         'Gives its copies ports of their own, from this one on. Default: as on the existing nodes.',
       ),
+      Replace: name('The node whose place it takes, as with New-ClusterToken -Replace.').optional(),
       ...witnessParameters,
     }),
   permission: 'Server Administrator',
@@ -57,12 +60,18 @@ export const addClusterNode = declareCommand({
     { line: 'Add-ClusterNode hub2 -Address 192.0.2.21 -Roles hub,access', what: 'Adds another front end.' },
   ],
   handler: async (context, parameters) => {
-    const entry = entryOf(context, parameters);
+    const { Identity: identity, Replace: replaced } = parameters;
+    const old = replaced === undefined ? undefined : await replaceableNode(context, replaced, identity);
+    const entry = entryOf(context, { ...parameters, Roles: parameters.Roles ?? rolesOfNode(context, old) });
     refuseDuringReplacement(await context.register(), `Cannot add ${entry.name}`);
     const isNode = entry.roles.includes('mailbox');
+    if (old !== undefined && !isNode)
+      throw new Problem('ParameterInvalid', `Cannot replace ${old}: ${entry.name} needs the role mailbox for that.`);
     const acceptors = await context.acceptorReports();
     const next = await nextWitness(context, parameters, acceptors);
-    const places = isNode ? nextPlaces(acceptors, (nodes) => [...new Set([...nodes, entry.name])], next) : undefined;
+    const places = isNode
+      ? await nextPlaces(context, acceptors, { joining: entry.name, leaving: old }, next)
+      : undefined;
     const addresses = addressesOf(context, parameters.NetworkAddresses ?? []);
     const others = context.configuration.hosts.map((host) => host.name).filter((host) => host !== entry.name);
     const { version } = await context.register();
@@ -75,8 +84,10 @@ export const addClusterNode = declareCommand({
     ]);
     context.reportProgress(`${entry.name} is now known to ${told.join(', ')}`);
     await noteKey(context, entry);
+    if (old !== undefined) await context.changeRegister((document) => beginReplacement(document, old, entry.name));
     if (isNode) await letServe(context, entry.name, places);
     context.reportProgress(isNode ? `${entry.name} is a node` : `${entry.name} belongs to the cluster`);
+    if (old !== undefined) await inheritCopies(context, old, entry.name);
   },
 });
 

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { isOn } from '../../../cluster/copy-name.ts';
 import { addressOn } from '../../../cluster/networks/cluster-network.ts';
+import { replacementOf } from '../../../cluster/placement/node-replacement.ts';
 import { locationOf } from '../../../cluster/placement/placement-changes.ts';
 import { isInMaintenance, maintenanceOf } from '../../../cluster/register/configuration/node-maintenance.ts';
 import { softwareOf } from '../../../cluster/register/format-level.ts';
@@ -31,6 +32,7 @@ export const getClusterNode = declareCommand({
       description: 'When its maintenance began, also while it is Down; null if it is in service.',
     },
     { name: 'MaintenanceComment', type: 'text', description: 'The reason given to Start-NodeMaintenance.' },
+    { name: 'ReplacedBy', type: 'text', description: 'The node that is taking its place, until that is finished.' },
     { name: 'Vote', type: 'text', description: 'Counts, None, or why it does not count now.' },
     { name: 'Incarnation', type: 'number', description: 'How many times its service has joined; 0 if never.' },
     { name: 'Addresses', type: 'list', description: 'Its address on each network.' },
@@ -78,6 +80,7 @@ function nodeRow(host: string, context: AdminContext, facts: ClusterFacts, accep
     State: stateOf(host, facts),
     MaintenanceSince: isoTime(mark?.sinceMs ?? null),
     MaintenanceComment: mark?.comment ?? null,
+    ReplacedBy: replacementOf(document, host)?.by ?? null,
     Vote: voteOf(acceptors.find((each) => each.kind === 'host' && each.name === host)),
     Incarnation: node?.incarnation ?? 0,
     Addresses: addressesOf(host, facts, entry?.address),

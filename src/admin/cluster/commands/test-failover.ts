@@ -11,7 +11,7 @@ import { keepFailoverTest } from '../../../cluster/register/failover/failover-te
 import { timeoutScale } from '../../../cluster/timing.ts';
 import { accessMethods } from '../../../copy-api/accounts/access-methods.ts';
 import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
-import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
+import { type ClusterFacts, copyStatusAt, gatherFacts, isServing } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { hostMethods } from '../../host-methods.ts';
@@ -70,10 +70,10 @@ export const testFailover = declareCommand({
     const [group] = storageGroupsOf(document).filter(({ server: name }) => name === server.name);
     const first = hostOf(group?.record.active ?? '');
     const others = server.record.redundantMachines.filter((machine) => machine !== first);
-    const target =
-      wanted === undefined
-        ? (others.find((other) => !isInMaintenance(document, other)) ?? others[0])
-        : sameName(others, wanted);
+    const isFit = (other: string): boolean =>
+      !isInMaintenance(document, other) &&
+      server.record.storageGroups.every((each) => copyStatusAt(facts, each, other) === 'Healthy');
+    const target = wanted === undefined ? (others.find(isFit) ?? others[0]) : sameName(others, wanted);
     if (group === undefined || first === '' || target === undefined) throw cannot(server.name, first, wanted);
     await mustKeepAddresses(context, facts, server.name);
     const drill = { server: server.name, group: group.name, ...(await prepareMailbox(context, group)) };

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
-import { wantCopies } from '../../../cluster/placement/wanted-copies.ts';
+import { setCopyCount } from '../../../cluster/placement/wanted-copies.ts';
 import {
   renameStorageGroup,
   setAttachment,
@@ -54,7 +54,7 @@ export const setStorageGroup = declareCommand({
         .describe('Whether a copy that was offline too long is reseeded automatically.')
         .optional(),
       Copies: copyCount(
-        'The number of copies, including the active one. The cluster adds the missing ones in the background; the present number cancels those that have no node yet.',
+        'The number of copies, including the active one. The cluster adds the missing ones in the background; the present number cancels those that have no node yet, and 1 also ends a witness log that an eviction has kept.',
       ),
       FenceCommand: fenceCommand.optional(),
       AttachCommand: attachCommand.optional(),
@@ -109,7 +109,7 @@ export const setStorageGroup = declareCommand({
     if (copies !== undefined) mustAllowCopies(before, group, copies);
     if ((attach ?? detach) !== undefined) mustBeAttached(group);
     if (fence !== undefined && fenceOf(fence) === null) await mustDoWithoutFence(context, group);
-    if (mode === 'async' && group.record.witnessLog !== undefined)
+    if ((mode === 'async' || copies === 1) && group.record.witnessLog !== undefined)
       mustNotNeedLog(cannot, await gatherFacts(context), before, ({ name }) => name === group.name);
     let isRefused = false;
     let namesake: StorageGroup | undefined;
@@ -125,7 +125,7 @@ export const setStorageGroup = declareCommand({
         (current) => (mode === undefined ? undefined : setMode(current, group.name, mode)),
         (current) => (circular === undefined ? undefined : setCircularLogging(current, group.name, circular)),
         (current) => (seeding === undefined ? undefined : setAutomaticSeeding(current, group.name, seeding)),
-        (current) => (copies === undefined ? undefined : wantCopies(current, group.name, copies)),
+        (current) => (copies === undefined ? undefined : setCopyCount(current, group.name, copies)),
         (current) => (fence === undefined ? undefined : setFenceCommand(current, group.name, fenceOf(fence))),
         (current) => (attach === undefined ? undefined : setAttachment(current, group.name, 'attach', attach)),
         (current) => (detach === undefined ? undefined : setAttachment(current, group.name, 'detach', detach)),

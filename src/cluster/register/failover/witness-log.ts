@@ -30,25 +30,47 @@ export function withoutClaim(group: StorageGroupRecord): StorageGroupRecord {
   return log === undefined ? group : { ...group, witnessLog: { id: log.id, keeper: log.keeper } };
 }
 
+/** J3: the last holder was evicted, and the log continues for the copy that will replace it. */
+export function isVacant({ base }: Pick<StorageGroupRecord, 'base'>): boolean {
+  return base?.holders.length === 0;
+}
+
+/** J3: `group` with the base and the log that an eviction has taken from `before`. Undefined if it has taken none. */
+export function vacated(before: StorageGroupRecord, group: StorageGroupRecord): StorageGroupRecord | undefined {
+  const wasProtected = before.base !== undefined || !isOnOneMachine(before.inSync);
+  if (!wasProtected || group.base !== undefined || !mayHaveBase(before, group)) return undefined;
+  const { witnessLog } = before;
+  return {
+    ...group,
+    base: { lsn: before.base?.lsn ?? before.hint.lsn, holders: [] },
+    ...(witnessLog && { witnessLog }),
+  };
+}
+
 /**
  * K1 and K6, for every change of a storage group from `before` to `group`. It stores the base when the in-sync set
  * loses its second machine. It removes base and log when the set has one again, or no copy could use the log.
  */
 export function withLogBase(before: StorageGroupRecord | undefined, group: StorageGroupRecord): StorageGroupRecord {
-  const holders = before === undefined ? [] : holdersAfter(before, group);
-  if (before !== undefined && holders.length > 0)
-    return { ...group, base: { lsn: before.base?.lsn ?? before.hint.lsn, holders } };
+  if (before !== undefined && mayHaveBase(before, group)) {
+    const held = [...before.inSync, ...(before.base?.holders ?? [])];
+    const holders = group.copies.filter((copy) => held.includes(copy) && !isOnOneMachine([copy, ...group.inSync]));
+    if (holders.length > 0) return { ...group, base: { lsn: before.base?.lsn ?? before.hint.lsn, holders } };
+    if (isVacant(group)) return group;
+  }
+  return withoutBase(group);
+}
+
+export function withoutBase(group: StorageGroupRecord): StorageGroupRecord {
   if (group.base === undefined && group.witnessLog === undefined) return group;
   const { base: _base, witnessLog: _log, ...released } = group;
   return released;
 }
 
-function holdersAfter(before: StorageGroupRecord, group: StorageGroupRecord): readonly string[] {
+function mayHaveBase(before: StorageGroupRecord, group: StorageGroupRecord): boolean {
   const isSynchronous = before.mode !== 'async' && group.mode !== 'async' && !group.sharedStorage;
   // After a loss the other copies may have any history.
-  if (!isSynchronous || before.lossy?.epoch !== group.lossy?.epoch || !isOnOneMachine(group.inSync)) return [];
-  const held = [...before.inSync, ...(before.base?.holders ?? [])];
-  return group.copies.filter((copy) => held.includes(copy) && !isOnOneMachine([copy, ...group.inSync]));
+  return isSynchronous && before.lossy?.epoch === group.lossy?.epoch && isOnOneMachine(group.inSync);
 }
 
 /** The witness hosts that may keep the storage group's log. A host with a copy would fail together with that copy. */
