@@ -10,6 +10,8 @@ import type { Etcd } from '../cluster/etcd/etcd.ts';
 import type { RegisterMemory } from '../cluster/etcd/register-memory.ts';
 import type { Announcements } from '../cluster/heartbeat/announcements.ts';
 import type { FenceHost } from '../cluster/ownership/fencing.ts';
+import type { Departure } from '../cluster/placement/node-replacement.ts';
+import type { VoteFacts } from '../cluster/quorum/choose-votes.ts';
 import type { Register } from '../cluster/register/register.ts';
 import type { StandbyLag } from '../cluster/register/register-document.ts';
 import type { Acceptor } from '../cluster/votes/acceptor.ts';
@@ -57,6 +59,9 @@ export interface BugPorts {
   readonly wrapAcceptors?: (acceptors: readonly Acceptor[], host: string) => readonly Acceptor[];
   /** How a proposer compares votes that may have been rolled back. */
   readonly voteComparison?: ComparisonRules;
+  /** What the commands know when they choose the votes, and when they evict a node. */
+  readonly wrapVoteFacts?: (facts: VoteFacts) => VoteFacts;
+  readonly wrapDeparture?: (departure: Departure) => Departure;
   readonly wrapRegister?: (register: Register, place: RegisterPlace) => Register;
   readonly wrapEtcd?: (etcd: Etcd, place: PortPlace) => Etcd;
   /** What a host keeps of the register in etcd. */

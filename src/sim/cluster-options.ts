@@ -12,6 +12,8 @@ export interface ClusterOptions {
   readonly mode?: ReplicationMode;
   /** Names of the nodes; each has a copy. */
   readonly nodes?: readonly string[];
+  /** Machines that are off and outside the cluster, until one replaces a node. */
+  readonly spares?: readonly string[];
   /** Copies on further disks of nodes, such as `node1:local`. */
   readonly locals?: readonly string[];
   /** By copy. */

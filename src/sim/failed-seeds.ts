@@ -47,10 +47,18 @@ const failedWithoutWorldUpdates = [...failedWithoutMaintenance, ...failedWithMai
 const failedWithWorldUpdates: readonly number[] = [39_013_123, 39_013_278, 39_013_698, 39_013_899];
 
 const failedWithoutSpreading = [...failedWithoutWorldUpdates, ...failedWithWorldUpdates];
-/** Seeds that may draw a world with spread addresses. Those above never do, so a new seed belongs here. */
+/** Seeds that may draw a world with spread addresses. Those above never do. */
 const failedWithSpreading: readonly number[] = [];
 
-export const everyFailedSeed: readonly number[] = [...failedWithoutSpreading, ...failedWithSpreading];
+const failedWithoutReplacements = [...failedWithoutSpreading, ...failedWithSpreading];
+/** Seeds that may draw a world in which nodes are replaced. Those above never do, so a new seed belongs here. */
+const failedWithReplacements: readonly number[] = [41_001_120];
+
+export const everyFailedSeed: readonly number[] = [...failedWithoutReplacements, ...failedWithReplacements];
+
+export function hasFailedWithoutReplacements(seed: number): boolean {
+  return failedWithoutReplacements.includes(seed);
+}
 
 export function hasFailedWithoutKeeper(seed: number): boolean {
   return failedWithoutKeeper.includes(seed);

@@ -250,7 +250,7 @@ const VOTES_MOVE = 8;
 
 function movesVotes(seed: number, world: SeedWorld | undefined): boolean {
   const changesSet = (kind: FaultKind): boolean =>
-    Object.hasOwn(voteFaults, kind) || kind === 'vote rolled back to an earlier set';
+    Object.hasOwn(voteFaults, kind) || kind === 'vote rolled back to an earlier set' || kind === 'node replaced';
   if (world !== undefined) return world.faults?.some(changesSet) === true;
   return new SeededRandom(seed ^ 0x70e5).below(VOTES_MOVE) === 0;
 }

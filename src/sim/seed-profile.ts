@@ -6,13 +6,18 @@
 import { SeededRandom } from '../base/random.ts';
 import type { ReplicationMode } from '../cluster/register/register-document.ts';
 import type { ClusterOptions } from './cluster-options.ts';
-import { hasFailedWithoutKeeper, hasFailedWithoutSlowHosts, hasFailedWithoutSpreading } from './failed-seeds.ts';
+import {
+  hasFailedWithoutKeeper,
+  hasFailedWithoutReplacements,
+  hasFailedWithoutSlowHosts,
+  hasFailedWithoutSpreading,
+} from './failed-seeds.ts';
 import type { FaultKind } from './faults/nemesis.ts';
 import type { KeptLog } from './faults/plan-truncation.ts';
 
 export type Topology = Pick<
   ClusterOptions,
-  'nodes' | 'locals' | 'traits' | 'sharedStorage' | 'frontEnds' | 'spreadAddresses' | 'networks'
+  'nodes' | 'spares' | 'locals' | 'traits' | 'sharedStorage' | 'frontEnds' | 'spreadAddresses' | 'networks'
 >;
 
 export type RegisterKind = 'votes' | 'etcd';
@@ -123,6 +128,15 @@ export const turns: SeedWorld = {
 };
 const TURNS = 16;
 
+/** The nodes of a pair die and are replaced beside a healthy keeper, while the others fail too. */
+export const replacements: SeedWorld = {
+  mode: 'sync',
+  keeper: 'healthy',
+  topology: { spares: ['node3', 'node4'] },
+  faults: ['node replaced', 'node replaced', 'kill', 'power loss', 'power loss of all', 'copy killed', 'move'],
+};
+const REPLACEMENTS = 16;
+
 const slowHosts: SeedWorld = { hasSlowHosts: true, faults: machineFaults };
 const SLOW_HOSTS = 24;
 
@@ -141,6 +155,9 @@ function spreadWorld(random: SeededRandom): SeedWorld {
 }
 
 export function drawWorld(seed: number): SeedWorld | undefined {
+  const replacing = new SeededRandom(seed ^ 0x4e91);
+  if (replacing.below(REPLACEMENTS) === 0 && !hasFailedWithoutReplacements(seed))
+    return { ...replacements, mode: replacing.below(4) === 0 ? 'sync-strict' : 'sync' };
   const spreading = new SeededRandom(seed ^ 0x59ead);
   if (spreading.below(SPREAD) === 0 && !hasFailedWithoutSpreading(seed)) return spreadWorld(spreading);
   if (new SeededRandom(seed ^ 0x5104).below(SLOW_HOSTS) === 0 && !hasFailedWithoutSlowHosts(seed)) return slowHosts;

@@ -13,6 +13,7 @@ import { type ClusterTiming, defaultTiming } from '../cluster/timing.ts';
 import { type ChannelPace, directoryLimits } from '../copy-api/limits.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import { Administrator } from './administrator.ts';
+import type { BugPorts } from './bug-ports.ts';
 import { type Checker, Violation } from './checkers/checker.ts';
 import { DOMAIN, SimulatedClient } from './clients/client.ts';
 import { History } from './clients/history.ts';
@@ -55,7 +56,11 @@ export class SimulatedCluster {
   readonly keeper: SimulatedKeeper | undefined;
   readonly keys: SimulatedKeys;
   readonly history = new History();
-  readonly hosts: readonly SimulatedHost[];
+  /** The present members. */
+  hosts: readonly SimulatedHost[];
+  readonly spares: SimulatedHost[];
+  /** The members, the spares and the evicted ones. */
+  readonly machines: readonly SimulatedHost[];
   readonly hub: SimulatedHub;
   readonly frontEnds: FrontEnds | undefined;
   readonly client: SimulatedClient;
@@ -87,12 +92,13 @@ export class SimulatedCluster {
     this.timing = timing;
     const pace = options.channelPace ?? directoryLimits;
     this.#options = options;
-    const { locals = [] } = options;
-    const copies = [...nodes, ...locals];
+    const { locals = [], spares = [] } = options;
+    const machines = [...nodes, ...spares];
+    const copies = [...machines, ...locals];
     this.random = new SeededRandom(seed);
     this.time = new SimulatedTime(this.#chance());
     const names = options.networks ?? ['Public'];
-    this.network = new SimulatedNetwork(this.time, this.#chance(), { names, nodes }, options.ports?.network);
+    this.network = new SimulatedNetwork(this.time, this.#chance(), { names, nodes: machines }, options.ports?.network);
     this.story = new Story(this.time);
     this.power = new PowerSwitch(this.time, options.sharedStorage?.fence);
     this.archive = options.archive && new SimulatedArchive(this.time, seed, options.archive);
@@ -111,7 +117,10 @@ export class SimulatedCluster {
     this.etcd = this.#quorum.etcd;
     this.beginsInEtcd = this.#quorum.beginsInEtcd;
     this.votes = this.#quorum.votes;
-    this.hosts = this.#makeHosts({ ...options, timing, fileSizeBytes, nodes, locals });
+    this.machines = this.#makeHosts({ ...options, timing, fileSizeBytes, nodes: machines, locals });
+    this.hosts = this.machines.filter(({ name }) => !spares.includes(name));
+    this.spares = spares.map((name) => this.host(name));
+    for (const spare of this.spares) spare.endCopy();
     this.register = this.#quorum.startWitnesses((name) => this.host(name).disk);
     const hub = {
       time: this.time,
@@ -332,13 +341,21 @@ export class SimulatedCluster {
   // ── looking ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
   host(name: string): SimulatedHost {
-    const host = this.hosts.find((candidate) => candidate.name === name);
+    const host = this.machines.find((candidate) => candidate.name === name);
     assert(host !== undefined, `There is no host ${name}`);
     return host;
   }
 
   get hasMovingVotes(): boolean {
     return this.#options.movesVotes === true;
+  }
+
+  get replacesNodes(): boolean {
+    return this.#options.spares !== undefined;
+  }
+
+  get ports(): BugPorts {
+    return this.#options.ports ?? {};
   }
 
   get mustKeepTwoMachines(): boolean {

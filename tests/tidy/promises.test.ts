@@ -174,6 +174,11 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['The nodes may fail in turn', 'tests/system/witness-log.test.ts', 'witness log: the nodes fail in turn'],
   ['If the keeper is slow', WITNESS_LOG, 'case 31: the log has stopped counting when the owner dies'],
   ['The log counts again automatically', WITNESS_LOG, 'case 32: the keeper is wiped: the owner starts a new log'],
+  [
+    'The log keeps counting while a node',
+    'tests/scenarios/node-replacement.test.ts',
+    'node replacement: evicted first',
+  ],
   ['The witness cannot read the log', WITNESS_LOG, "a keeper's disk shows nothing"],
   ['Get-StorageGroup and Test-ReplicationHealth', 'src/admin/commands.test.ts', 'health: the passive host is down:'],
   ['They also show how many changes', GUARANTEES, 'guarantee: degraded: how many changes'],

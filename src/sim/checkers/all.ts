@@ -21,6 +21,7 @@ import { LogIsReadable } from './readable-log.ts';
 import { RegisterHistory } from './register-history.ts';
 import { PassiveStaysBehind } from './replay-after-commit.ts';
 import { ToldIsDurable } from './reported-durability.ts';
+import { ReplacementsAreSafe } from './safe-replacement.ts';
 import { OneActive } from './single-active-copy.ts';
 import { AddressesAreSpread } from './spread-addresses.ts';
 import { StandbyIsLate } from './standby-lag.ts';
@@ -39,6 +40,7 @@ export function allCheckers(cluster: SimulatedCluster): readonly Checker[] {
     new InSyncHoldsAll(cluster),
     ...(cluster.keeper === undefined ? [] : [new OnTwoMachines(cluster, cluster.keeper)]),
     ...(cluster.keeper === undefined ? [] : [new LogIsReadable(cluster, cluster.keeper)]),
+    ...(cluster.replacesNodes ? [new ReplacementsAreSafe(cluster)] : []),
     new ToldIsDurable(cluster),
     new PassiveStaysBehind(cluster),
     new QuarantineKeeps(cluster),

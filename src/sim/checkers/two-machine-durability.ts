@@ -4,7 +4,7 @@
  * it. In a cluster where only nodes fail, status must say so at every acknowledgement.
  */
 import { formatLsn } from '../../base/lsn.ts';
-import { countingLog, isOnOneMachine } from '../../cluster/register/failover/witness-log.ts';
+import { countingLog, isOnOneMachine, isVacant } from '../../cluster/register/failover/witness-log.ts';
 import { member, type RegisterDocument, type StorageGroupRecord } from '../../cluster/register/register-document.ts';
 import type { SimulatedHost } from '../host/simulated-host.ts';
 import type { SimulatedKeeper } from '../keeper/simulated-keeper.ts';
@@ -32,7 +32,10 @@ export class OnTwoMachines implements Checker {
     this.#requireKept('K3', group, lsn, `${host.name} answers for`);
     // A new storage group has no base until its second copy has been in sync.
     const isExposed = group.base !== undefined && isOnOneMachine(group.inSync) && countingLog(group) === undefined;
-    if (mustKeepTwoMachines && isExposed && group.epoch === epoch)
+    // J3: until the owner learns of an eviction, the evicted copy confirms its records.
+    const isOnEvicted =
+      isVacant(group) && this.#cluster.machines.some((each) => each !== host && each.home.heldLsn >= lsn);
+    if (mustKeepTwoMachines && isExposed && !isOnEvicted && group.epoch === epoch)
       throw new Violation('K1', `${host.name} answers for ${formatLsn(lsn)} alone, although the keeper is healthy`);
   }
 

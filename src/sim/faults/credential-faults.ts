@@ -71,12 +71,14 @@ export class CredentialCommand {
 
   /** Visits the machines in turn. A step is repeated until it succeeds with the register that its machine has read. */
   async #onEveryMachine(step: (machine: string, document: RegisterDocument) => boolean): Promise<boolean> {
-    const { hosts, timing } = this.#cluster;
-    const isDone = ({ name, service, isPaused }: SimulatedHost): boolean => {
-      const document = isPaused ? undefined : service?.status().document;
-      return document !== undefined && step(name, document);
+    const { machines, register, timing } = this.#cluster;
+    const isDone = (host: SimulatedHost): boolean => {
+      const seen = host.isPaused ? undefined : host.service?.status().document;
+      // A spare is kept up to date, because a joining machine gets the keys that the others have.
+      const document = this.#cluster.hosts.includes(host) ? seen : register.chosen();
+      return document !== undefined && step(host.name, document);
     };
-    for (const host of hosts.filter(({ name }) => hostOf(name) === name)) {
+    for (const host of machines.filter(({ name }) => hostOf(name) === name)) {
       do {
         await this.#cluster.sleep(STEP_GRACES * timing.graceMs);
         if (this.#isInterrupted) return false;

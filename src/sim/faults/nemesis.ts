@@ -15,6 +15,7 @@ import { faults } from './faults.ts';
 import { frontEndFaults } from './front-end-faults.ts';
 import { hangFaults } from './hang-faults.ts';
 import { keeperFaults } from './keeper-faults.ts';
+import { replacementFaults } from './node-replacement.ts';
 import { recoveryFaults } from './recovery-faults.ts';
 import { rollbackFaults } from './rollback-faults.ts';
 import { versionFaults } from './version-faults.ts';
@@ -35,6 +36,7 @@ const allFaults = {
   ...etcdFaults,
   ...keeperFaults,
   ...credentialFaults,
+  ...replacementFaults,
 };
 
 export type FaultKind = keyof typeof allFaults;

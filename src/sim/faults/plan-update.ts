@@ -17,8 +17,8 @@ export function isOfVersions(kind: FaultKind): boolean {
 
 /** An upgrade kills hosts, so a fixed world has one only if its own faults do that too. */
 export function allowsUpdate(seed: number, world: SeedWorld | undefined): boolean {
-  // The earlier version cannot spread addresses.
-  if (world?.topology?.spreadAddresses !== undefined) return false;
+  // The earlier version can neither spread addresses nor replace nodes.
+  if ((world?.topology?.spreadAddresses ?? world?.topology?.spares) !== undefined) return false;
   return world === undefined || (world.faults?.includes('kill') === true && !hasFailedWithoutWorldUpdates(seed));
 }
 

@@ -44,7 +44,7 @@ export const voteFaults = {
     host.loseVote();
     return () => {
       host.start();
-      order(cluster, random, `the vote of ${host.name} is given back`, async (set) => {
+      orderVotes(cluster, random, `the vote of ${host.name} is given back`, async (set) => {
         if (set.places.some(({ name }) => name === host.name)) await set.admit(host.name);
       });
     };
@@ -82,11 +82,11 @@ function witness(name: string): AcceptorPlace {
 export function changeVotes(cluster: SimulatedCluster, random: Random, places: readonly AcceptorPlace[]): void {
   if (!cluster.hasMovingVotes) return;
   const names = places.map(({ name }) => name).join(', ');
-  order(cluster, random, `the votes are ${names}`, (set) => set.changePlaces(places));
+  orderVotes(cluster, random, `the votes are ${names}`, (set) => set.changePlaces(places));
 }
 
 /** Retries the change until it succeeds, or turns out to have been made already. */
-function order(
+export function orderVotes(
   cluster: SimulatedCluster,
   random: Random,
   what: string,

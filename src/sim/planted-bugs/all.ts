@@ -10,6 +10,7 @@ import { jmapBugs } from './jmap.ts';
 import { leaseBugs, ownershipBugs } from './lease-and-ownership.ts';
 import { localAndStandbyCopyBugs } from './local-and-standby-copies.ts';
 import { logAndDiskBugs } from './log-and-disk.ts';
+import { replacementBugs } from './node-replacement.ts';
 import type { PlantedBug } from './planted-bug.ts';
 import { registerAndVotesBugs } from './register-and-votes.ts';
 import { replicationBugs } from './replication.ts';
@@ -34,6 +35,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...seedingBugs,
   ...rollbackBugs,
   ...witnessLogBugs,
+  ...replacementBugs,
   ...storeAndMailBugs,
   ...versionBugs,
   ...hubBugs,

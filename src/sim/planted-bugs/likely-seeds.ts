@@ -67,5 +67,7 @@ export const likelySeeds: Readonly<Record<string, number>> = {
   "log starts at the successor's end": 5,
   'log stops counting by itself': 5,
   'log before the vote': 5,
+  'dead node keeps its vote': 3,
+  'eviction ends the log': 4,
   'fixed timeouts': 3,
 };
