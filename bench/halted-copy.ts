@@ -2,10 +2,12 @@
  * Fills a storage group of a halted cluster. The mail goes straight into the store of one copy, with its log, and the
  * content index is built without pauses: by SMTP it would take an hour. The other copy is given the same files.
  */
+
 import { linkSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { present } from '../src/base/assert.ts';
 import { silentLogger } from '../src/base/logger.ts';
+import { runJob } from '../src/base/testing/run-job.ts';
 import { MIB } from '../src/base/units.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { encodeStructure } from '../src/mail/message/structure/structure-codec.ts';
@@ -51,7 +53,7 @@ export async function changeHaltedCopy<T>(
   try {
     const result = await change(store, commit);
     // An active copy would do this in the background, during the measurement.
-    await store.messageIdentities.catchUp();
+    await runJob(store.messageIdentities);
     const lsn = await commit();
     while (index.status().state !== 'Healthy' || index.status().indexedLsn < lsn) {
       if (index.status().failure !== null) throw new Error(`the content index failed: ${index.status().failure}`);

@@ -149,6 +149,7 @@ function onlineCopy(root: string, parts: Parts, store: StorageGroup): Parameters
     inTurn: (work) => store.runExclusive(() => work(parts)),
     freeBytes: () => freeBytesIn(root),
     reserveBytes: replicationLimits.enoughFreeBytes,
+    pacer: store.background.pacer(),
     monotonicMs: () => machineClock.monotonicMs(),
     rest: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
     onProgress: () => undefined,

@@ -6,6 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { HANG_LIMIT_MS } from '../base/testing/hang-limit.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
+import { runJob } from '../base/testing/run-job.ts';
 import { CopyFinder } from '../copy-api/client/copy-finder.ts';
 import { referenceTo } from '../mail/transit/recipient-reference.ts';
 import { HOSTS } from '../mailbox/testing/copies.ts';
@@ -306,7 +307,7 @@ test('JMAP uploads and results: an erasure: removes both, and the uploads in ste
   t.mock.property(TEMPORARY, 'purgedBytesAtOnce', 1);
   await Promise.all([jo.upload('one'), jo.upload('two'), jo.call('Email/set')]);
   await store.deletedItems.erasure.erase(jo.user.guid, true);
-  while (store.deletedItems.hasBacklog) await store.deletedItems.purgeExpired();
+  await runJob(store.deletedItems.erasure);
   const types = journal.records.slice(-3).map(({ kind, payload }) => decodeFact(kind, payload).type);
   assert.deepEqual(types, ['UploadRemoved', 'UploadRemoved', 'MailboxPurged']);
   assert.deepEqual(database.connection.prepare('SELECT 1 FROM upload_chunk UNION SELECT 1 FROM call_result').all(), []);

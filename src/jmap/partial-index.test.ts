@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setImmediate as yieldTurn } from 'node:timers/promises';
 import { FLAG_SEEN } from '../mail/flags.ts';
 import { parseMessage } from '../mail/message/mime.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import { emailIdOf, folderObjectId } from '../mailbox/account/object-ids.ts';
-import { buildLimits } from '../store/emails/limits.ts';
+import { emailLimits } from '../store/emails/limits.ts';
 import { newMessage } from '../store/testing/store-world.ts';
 import { createEmail, folderOf, getEmail, mailboxIdsOf } from './testing/emails.ts';
 import { JmapWorld, type Json } from './testing/jmap-world.ts';
@@ -35,16 +34,17 @@ async function start(t: TestContext) {
   const inMailbox = folderObjectId(jo.store, jo.inbox);
   const indexed = (): number => jo.store.emailIndex.queries.emails.folder(jo.mailbox.id, 0)?.counts.totalEmails ?? 0;
   const page = (args: object = {}) => jo.call('Email/query', { filter: { inMailbox }, limit: 3, ...args });
-  /** Lets time pass until the background build has ended, or `isEnough`. */
+  /** Runs the background build until it has ended, or leaves it waiting for its turn once `isEnough`. */
   const build = async (isEnough = () => false, isJmapEnabled = true): Promise<void> => {
-    let isDone = false;
-    const onEnd = () => (isDone = true);
-    jo.store.emailIndex.builds.run(() => isJmapEnabled).then(onEnd, onEnd);
-    for (; !isDone && !isEnough(); await yieldTurn()) await world.clock.advance(buildLimits.pauseMs);
+    const job = jo.store.emailIndex.builds.job(() => isJmapEnabled);
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const step = () => (isEnough() ? new Promise<void>(() => resolve()) : Promise.resolve());
+    while (job.dueMs() <= world.clock.monotonicMs() && !isEnough())
+      await Promise.race([job.run({ isOver: () => true, step }), promise]);
   };
   const fill = async (): Promise<void> => {
     jo.store.emailIndex.builds.noteFilled(jo.mailbox.id);
-    await world.clock.advance(buildLimits.quietMs);
+    await world.clock.advance(emailLimits.quietMs);
   };
   return { world, jo, ids, inMailbox, indexed, page, build, fill };
 }

@@ -99,6 +99,7 @@ export async function runCopy(args: CopyArguments): Promise<void> {
     copies,
     root,
     inTurn: (work) => copy.upkeep.inTurn(work),
+    pacer: copy.background.pacer(),
     state: () => ({ endLsn: copy.view().endLsn, isActive: copy.view().state === 'active' }),
     parts: copy.parts,
     onDatabaseDamaged: (what) => copy.databaseDamaged(what),

@@ -48,6 +48,8 @@ export interface CopyOptions {
   /** How long a lease renewal is valid, counted from when it was sent. */
   readonly leaseMs: number;
   readonly formats: FormatRange & RecordFormats;
+  /** Observes the errors of background jobs, which do not end the process. */
+  readonly onJobError?: (error: unknown) => void;
   readonly yieldTurn: () => Promise<void>;
   /** Called with the mounted storage group when this copy starts serving, and with undefined when it stops. */
   readonly onServing: (serving: Serving | undefined) => void;

@@ -6,6 +6,7 @@
  *      └────────┴──> failed   (says why; repaired by following, or by a seed)
  */
 
+import { BackgroundRunner } from '../base/async/background-runner.ts';
 import { Mutex } from '../base/async/mutex.ts';
 import { towardsNextTick } from '../base/async/ticks.ts';
 import type { Cancel } from '../base/clock.ts';
@@ -52,6 +53,7 @@ import { prepareLog } from './witness/takeover.ts';
 
 export class Copy implements CopyControl {
   readonly #options: CopyOptions;
+  readonly background: BackgroundRunner;
   readonly upkeep: CopyHousekeeping;
   readonly parts: CopyParts;
   readonly history: CopyHistory;
@@ -82,6 +84,11 @@ export class Copy implements CopyControl {
       onLogFailed: (failure) => this.#role.logFailed(failure),
       onReopenFailed: (error) => this.#recoverClosedLog(error),
       onPutAside: () => this.quarantine.wake(),
+    });
+    this.background = new BackgroundRunner({
+      ...options,
+      appliedLsn: () => this.#files.appliedLsn,
+      settled: async () => this.#role.serving?.store.settled(),
     });
     this.history = new CopyHistory({ ...options, files: this.#files, active: () => this.#active });
     this.upkeep = new CopyHousekeeping({
@@ -128,6 +135,7 @@ export class Copy implements CopyControl {
     });
     this.#role = new ActiveRole(options, {
       files: this.#files,
+      background: this.background,
       history: this.history,
       upkeep: this.upkeep,
       stepDown: (epoch, reason) => this.stepDown(epoch, reason),

@@ -24,7 +24,7 @@ export const replicationLimits = {
   refusedJoinMs: 3_000,
   /** How long a commit waits for the lease to be renewed before it is given up. */
   leaseWaitMs: 10_000,
-  /** How often to check for expired deleted items. While there are some, they are purged at every commit. */
+  /** How often the time in service is logged, and expired deleted items are purged. */
   purgeIntervalMs: 10 * MINUTE_MS,
   databaseCommitIntervalMs: 1_000,
   /**

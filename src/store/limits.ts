@@ -28,10 +28,10 @@ export const MAX_PURGE_AHEAD_MS = MINUTE_MS;
 /** The expired deleted items that one step purges. */
 export const PURGED_AT_ONCE = 500;
 
-/** Age limits are checked once in `intervalMs`. A step runs with each database commit, and yields between turns. */
-export const EXPIRY = { intervalMs: HOUR_MS, checksPerTurn: 20, checksPerStep: 1_000, messagesPerStep: 2_000 };
-/** The slices of an erased mailbox that are deleted before the response, and then with each database commit. */
-export const ERASED_SLICES_PER_STEP = 20;
+/** How often age limits are checked. */
+export const EXPIRY_INTERVAL_MS = HOUR_MS;
+/** The slices of an erased mailbox that are deleted before the response. A background job deletes the rest. */
+export const PROMPTLY_ERASED_SLICES = 20;
 
 /** The default time for which deleted items can be restored. */
 export const DELETED_ITEM_RETENTION_MS = 14 * DAY_MS;
@@ -68,11 +68,8 @@ export const COMMAND_HALF_MS = HOUR_MS;
 /** Expired command ids that each command deletes, which is more than it adds. */
 export const COMMANDS_PURGED_AT_ONCE = 8;
 
-/**
- * A record of message-identities.ts covers up to `bodies`, and the task yields after reading `readAtOnce`. More than
- * `calmBodies` new bodies or `calmBytes` new bytes in a second count as a burst.
- */
-export const IDENTITY_TURN = { bodies: 512, readAtOnce: 16, calmBodies: 100, calmBytes: 8 * MIB };
+/** The bodies that one record of message-identities.ts covers, and those that one step reads. */
+export const IDENTITY_BATCH = { bodies: 512, bodiesPerStep: 16 };
 
 /** Mail to other domains that waits in one storage group. */
 export const MAX_OUTGOING_MESSAGES = 100_000;
@@ -129,8 +126,8 @@ export const MAX_PASSKEYS = 10;
 export const MAX_NOTICES_PER_DAY = 10;
 /** The changes that one notice lists. */
 export const MAX_NOTICE_LINES = 20;
-/** The search for full mailboxes takes one step a second, and pauses after the last mailbox or while it is off. */
-export const QUOTA_SCAN = { mailboxesPerStep: 128, warningsPerStep: 16, pauseMs: 5 * MINUTE_MS, offPauseMs: 15_000 };
+/** The search for full mailboxes pauses after the last mailbox, and while it is off. */
+export const QUOTA_SCAN = { mailboxesPerStep: 16, pauseMs: 5 * MINUTE_MS, offPauseMs: 15_000 };
 /** The name of an app password or a passkey. */
 export const MAX_DEVICE_NAME_CHARACTERS = 64;
 

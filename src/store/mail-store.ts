@@ -11,6 +11,7 @@
  */
 
 import type { BackgroundRunner } from '../base/async/background-runner.ts';
+import type { YieldTurn } from '../base/async/turns.ts';
 import type { CollectionName } from '../mail/collection-names.ts';
 import type { MessageStructure } from '../mail/message/mime.ts';
 import type { Delivery, DeliveryResult } from '../mail/transit/delivery.ts';
@@ -223,9 +224,7 @@ export interface DeletedItems {
   timePassed(passedMs: number): Promise<void>;
   /** The sum of the time recorded by `timePassed`. */
   servedMs(): number;
-  /** Takes a bounded step of erasures, age limits and the purge of deleted items. Returns how much it removed. */
-  purgeExpired(): Promise<number>;
-  /** `purgeExpired` has unfinished work, even if its last step removed nothing. */
-  readonly hasBacklog: boolean;
+  /** Applies the age limits and purges all that has expired, calling `step` between records. Returns how much went. */
+  purgeExpired(step?: YieldTurn): Promise<number>;
   readonly erasure: Pick<Erasure, 'presenceOf' | 'list' | 'erase'>;
 }

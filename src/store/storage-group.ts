@@ -52,7 +52,7 @@ import { ImportedMail } from './imported/imported-mail.ts';
 import type { ContentIndex, FolderMatches, TextQuery } from './index/content-index.ts';
 import { LastChanges } from './last-changes.ts';
 import { COMPRESSION, MAX_TEXT_QUERIES, PIECE_SIZES } from './limits.ts';
-import type { DeletedItems, Delivery, DeliveryResult, MailStore } from './mail-store.ts';
+import type { Delivery, DeliveryResult, MailStore } from './mail-store.ts';
 import type {
   AppendResult,
   ChangeSource,
@@ -116,7 +116,7 @@ export interface StorageGroupOptions {
 export class StorageGroup implements MailStore {
   readonly background: BackgroundRunner;
   readonly stored: StoredMessages;
-  readonly deletedItems: DeletedItems;
+  readonly deletedItems: StoredDeletedItems;
   readonly settings: MailboxSettings;
   readonly recipients: Recipients;
   readonly data: MailboxData;

@@ -1,7 +1,9 @@
 /** The account policy and protocols per user, by the real commands on real stores. */
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
+import { runJob } from '../../src/base/testing/run-job.ts';
 import { DAY_MS } from '../../src/base/units.ts';
 import { withoutCryptography } from '../life-cycle/world/front-end.ts';
 import { OPERATOR, SECOND, STRANGER } from '../life-cycle/world/names.ts';
@@ -71,7 +73,11 @@ test('quota warnings: a rename, a move and a failover: the next one comes after 
   const deliver = () => world.finish(world.frontEnd.connect('smtp').send(STRANGER, Identity, 'hello'));
   const countAfter = async (days: number) => {
     world.clock.skip(days * DAY_MS);
-    for (const { store } of world.groups) await store.quotaWarnings.scan(() => 7 * DAY_MS);
+    for (const { store } of world.groups)
+      await runJob(
+        store.quotaWarnings.job(() => 7 * DAY_MS),
+        world.clock.monotonicMs(),
+      );
     return (await run('Get-Mailbox', { Identity }))[0]?.['ItemCount'];
   };
   await run('Set-Mailbox', { Identity, IssueWarningQuota: '10B' });

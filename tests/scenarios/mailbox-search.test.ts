@@ -273,7 +273,7 @@ test('mailbox search: a former spam quarantine in the domain of a customer: only
 test('mailbox search: an erased mailbox whose rows remain: nothing is found', async (t) => {
   const { world, at, search } = await setUp(t);
   const { store, id } = at(ANNA);
-  t.mock.method(Erasure.prototype, 'step', async () => 0);
+  t.mock.method(Erasure.prototype, 'run', async () => undefined);
   await world.finish(store.deletedItems.erasure.erase(store.mailboxById(id)?.guid ?? '', true));
   assert.deepEqual(await search({}), [`${BERT} 2 0 0`]);
 });

@@ -1,9 +1,11 @@
 /** Age limits, litigation hold and erasure, on real commands, stores and moves. */
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { execute } from '../../src/admin/registry.ts';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../src/base/logger.ts';
+import { runJob } from '../../src/base/testing/run-job.ts';
 import { DAY_MS } from '../../src/base/units.ts';
 import { moveMethods } from '../../src/copy-api/mailboxes/move-methods.ts';
 import { FLAG_DELETED, FLAG_SEEN } from '../../src/mail/flags.ts';
@@ -12,7 +14,7 @@ import { UidSet } from '../../src/mail/uid-set.ts';
 import { DeletedItemPurge } from '../../src/replication/maintenance/deleted-item-purge.ts';
 import { DivergentTail } from '../../src/store/delivery/divergent-tail.ts';
 import { decodeFact } from '../../src/store/facts.ts';
-import { CHANGE_SLICE_MESSAGES, ERASED_SLICES_PER_STEP, EXPIRY } from '../../src/store/limits.ts';
+import { CHANGE_SLICE_MESSAGES, PROMPTLY_ERASED_SLICES } from '../../src/store/limits.ts';
 import { Queries } from '../../src/store/queries.ts';
 import { letter } from '../../src/store/testing/rules-world.ts';
 import { newDelivery, newMessage, SIGNATURE } from '../../src/store/testing/store-world.ts';
@@ -47,7 +49,8 @@ async function setUp(t: TestContext) {
     for (const days of periodsInDays)
       for (const { deletedItems } of world.groups.map(({ store }) => store)) {
         await deletedItems.timePassed(days * DAY_MS);
-        while ((await world.finish(deletedItems.purgeExpired())) > 0 || deletedItems.hasBacklog);
+        await runJob(deletedItems.erasure);
+        await deletedItems.purgeExpired();
       }
   };
   /** Of the inbox, Trash, Junk and the deleted items. */
@@ -99,17 +102,6 @@ test('age limits: old mail goes to Trash: it gets the full time, which a flag or
   assert.deepEqual(counts(ANNA), [0, 1, 1, 0]);
 });
 
-test('age limits: a large folder: it expires in bounded steps', async (t) => {
-  const { world, run, at, add, serve } = await setUp(t);
-  await add(ANNA, 'Junk', EXPIRY.messagesPerStep + 1);
-  await run('Set-Mailbox', ANNA, { AgeLimitForJunk: '1' });
-  const { deletedItems } = at(ANNA).store;
-  for (const _ of [1, 2]) await deletedItems.timePassed(DAY_MS);
-  assert.equal(await world.finish(deletedItems.purgeExpired()), EXPIRY.messagesPerStep);
-  await serve(0);
-  assert.equal(at(ANNA, 'Junk').messageCount, 0);
-});
-
 for (const [situation, years] of Object.entries({
   'it jumps forward': [0, 20, 0],
   'it is behind from the start, and corrected': [-20, 0, 0],
@@ -122,10 +114,10 @@ for (const [situation, years] of Object.entries({
       world.clock.wallMs = () => Date.UTC(2027 + (years[phase] ?? 0)) + world.clock.monotonicMs();
     };
     const work = async (days: number) => {
-      const purge = new DeletedItemPurge({ clock: world.clock, logger: silentLogger });
+      const purge = new DeletedItemPurge({ clock: world.clock, logger: silentLogger }, at(ANNA).store.deletedItems);
       for (let day = 0; day < days; day++) {
         world.clock.skip(DAY_MS);
-        await world.finish(purge.run(at(ANNA).store.deletedItems));
+        await runJob(purge, world.clock.monotonicMs());
       }
     };
     await work(31);
@@ -201,7 +193,7 @@ test('hold: the mailbox, its domain and its storage group stay, and only the ope
 
 test('erasure: a failover while rows are deleted: nothing restores it, and the next copy finishes', async (t) => {
   const { world, run, at, add, serve } = await setUp(t);
-  await add(ANNA, 'INBOX', ERASED_SLICES_PER_STEP * CHANGE_SLICE_MESSAGES);
+  await add(ANNA, 'INBOX', PROMPTLY_ERASED_SLICES * CHANGE_SLICE_MESSAGES);
   const { guid, folderId } = at(ANNA);
   const [copy] = await run('Remove-Mailbox', ANNA, ERASE);
   assert.partialDeepStrictEqual(copy, { Status: 'Pending', Detail: 'Its rows are being deleted.' });

@@ -4,11 +4,13 @@
  *
  *   unreadable-program.ts ROOT CASE once|ever     ROOT is watched by faulty-disk.c
  */
+
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { silentLogger } from '../../src/base/logger.ts';
 import { MemoryNetwork } from '../../src/base/testing/memory-network.ts';
+import { unpaced } from '../../src/base/testing/run-job.ts';
 import type { Channel } from '../../src/base/wire/network.ts';
 import { copyEndpoint } from '../../src/copy-api/copy-protocol.ts';
 import { CopyFolder } from '../../src/platform/disk/copy-folder.ts';
@@ -78,6 +80,7 @@ class UnreadableCopy {
       clock: machineClock,
       logger: silentLogger,
       state: () => ({ endLsn: 1, isActive: host === 'node1' }),
+      pacer: unpaced,
       inTurn: () => Promise.reject(new Error('Nobody defragments here')),
       parts,
       onDatabaseDamaged: (what) => this.told.push(what),

@@ -7,7 +7,7 @@ import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { openReader, readTally } from '../../src/store/database/database.ts';
-import { IDENTITY_TURN } from '../../src/store/limits.ts';
+import { IDENTITY_BATCH } from '../../src/store/limits.ts';
 import { Demo, NODES, otherNode } from '../support/demo.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';
@@ -22,7 +22,7 @@ const MESSAGES = Number(process.env['HOLDFAST_MESSAGES'] ?? 40_000);
 const A_FOLDER = 20_000;
 const A_COMMAND = 200;
 const KILLS = 6;
-/** A burst of mail suspends the migration. Clients that pause this long stay below `IDENTITY_TURN.calmBodies`. */
+/** Constant changes slow the migration down. Clients that pause this long leave it room. */
 const CALM_PAUSE_MS = 500;
 const OWNER = { address: 'archive@example.test', password: 'secret1' };
 
@@ -105,7 +105,7 @@ test(
     }
     await demo.waitUntilHealthy();
     await load.hold();
-    for (const host of NODES) await untilIdentified(demo, host, MESSAGES - IDENTITY_TURN.bodies + 1);
+    for (const host of NODES) await untilIdentified(demo, host, MESSAGES - IDENTITY_BATCH.bodies + 1);
     await waitFor('the copies are equal', async () => {
       const rows = await demo.cmdlet('Test-StorageGroupCopy');
       assert.deepEqual([...new Set(rows.map((row) => row['Result']))], ['Equal']);

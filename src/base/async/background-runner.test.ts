@@ -3,7 +3,12 @@ import { test } from 'node:test';
 import { silentLogger } from '../logger.ts';
 import { temporaryProblem } from '../problem.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
-import { type BackgroundJob, BackgroundRunner, backgroundLimits as limits, type Priority } from './background-runner.ts';
+import {
+  type BackgroundJob,
+  BackgroundRunner,
+  backgroundLimits as limits,
+  type Priority,
+} from './background-runner.ts';
 
 function start() {
   const clock = new ManualClock();

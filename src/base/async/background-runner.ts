@@ -41,6 +41,8 @@ interface RunnerOptions {
   readonly appliedLsn: () => number;
   /** Waits for the commit of all changes so far. Every pause does, so that no job outruns the passive copies. */
   readonly settled: () => Promise<void>;
+  /** Lets the simulator see the errors that are logged. */
+  readonly onJobError?: (error: unknown) => void;
 }
 
 export class BackgroundRunner {
@@ -97,7 +99,7 @@ export class BackgroundRunner {
 
   /** Never rejects. */
   async #run(job: BackgroundJob): Promise<void> {
-    const { clock, logger } = this.#options;
+    const { clock, logger, onJobError } = this.#options;
     const pacer = this.pacer(job);
     let delayMs = 0;
     this.#jobs.set(job, Infinity);
@@ -107,8 +109,10 @@ export class BackgroundRunner {
     } catch (error) {
       const isTemporary = isProblem(error) && error.temporary;
       delayMs = isTemporary ? backgroundLimits.retryMs : backgroundLimits.retryAfterErrorMs;
-      if (!isTemporary && this.#jobs.has(job))
+      if (!isTemporary && this.#jobs.has(job)) {
         logger.error({ job: job.name, error: messageOf(error) }, 'a background job failed, and is retried');
+        onJobError?.(error);
+      }
     }
     if (!this.#jobs.has(job)) return;
     this.#jobs.set(job, clock.monotonicMs() + delayMs);

@@ -9,7 +9,7 @@ export type YieldTurn = () => Promise<void>;
 
 /** The caller's time slice on the event loop. `step` yields to other work when the slice is over. */
 export interface Pacer {
-  isOver(): boolean;
+  readonly isOver: () => boolean;
   readonly step: YieldTurn;
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { sleep } from '../../base/clock.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
@@ -54,11 +55,11 @@ async function crowd(context: TestContext) {
     return watch.turns;
   };
   context.after(() => database.close());
-  return { store, ask, watch, turnsOf };
+  return { store, clock, ask, watch, turnsOf };
 }
 
 test('many mailboxes: whatever goes over all of them: no turn reads a row of each', async (context) => {
-  const { store, ask, turnsOf } = await crowd(context);
+  const { store, clock, ask, turnsOf } = await crowd(context);
   const members = Array.from({ length: COUNT }, (_, at) => addressOf(at + 1));
   for (let from = 0; from < COUNT; from += 400)
     await store.recipients.createGroup(
@@ -79,7 +80,7 @@ test('many mailboxes: whatever goes over all of them: no turn reads a row of eac
     'keys for SCRAM': () => ask(mailMethods.loginKeys, undefined),
     unbound: () => ask(mailMethods.unboundMailboxes, { afterId: 0 }),
     unbind: () => ask(recipientMethods.unbindMailbox, { address: null }),
-    purge: () => store.deletedItems.purgeExpired(),
+    purge: () => store.deletedItems.purgeExpired(() => sleep(clock, 0)),
   };
   for (const [name, work] of Object.entries(works)) {
     const most = Math.max(...(await turnsOf(work)));
@@ -120,7 +121,7 @@ test('many mailboxes: one of them is named: by its address or GUID no other is r
     const [reads = 0, ...more] = await turnsOf(() => found(name));
     assert.ok(reads < 20 && more.length === 0, `${name}: ${reads}`);
   }
-  assert.deepEqual(await turnsOf(() => store.deletedItems.purgeExpired()), [6], 'nothing to purge, expire or erase');
+  assert.deepEqual(await turnsOf(() => store.deletedItems.purgeExpired()), [5], 'nothing to purge or expire');
 });
 
 test('many mailboxes: most were removed: none of them is read before an unknown address is refused', async (context) => {

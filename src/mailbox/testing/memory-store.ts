@@ -46,7 +46,6 @@ export class MemoryStore implements CopyStore {
     timePassed: async () => undefined,
     servedMs: () => 0,
     purgeExpired: async () => 0,
-    hasBacklog: false,
     erasure: { presenceOf: () => 'none', list: () => [], erase: () => Promise.reject(noFolders()) },
   };
   readonly settings: MailboxSettings = {

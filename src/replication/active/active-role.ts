@@ -2,6 +2,7 @@
  * Starts and ends the service of a copy that is activated. It holds the lease, the journal (active-copy.ts) and the
  * mounted storage group. copy.ts decides when each step runs.
  */
+import type { BackgroundRunner } from '../../base/async/background-runner.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import type { ActivationGrant, WitnessTerms } from '../../cluster/copy-control.ts';
@@ -20,6 +21,7 @@ import { publishHint } from './hints.ts';
 
 interface ActiveRoleParts {
   readonly files: CopyFiles;
+  readonly background: BackgroundRunner;
   readonly history: Pick<CopyHistory, 'noteCommitted'>;
   readonly upkeep: Pick<CopyHousekeeping, 'room' | 'archiving'>;
   readonly stepDown: (epoch: number, reason: string) => Promise<void>;
@@ -51,7 +53,7 @@ export class ActiveRole {
 
   /** The log must be in the granted epoch already. `onActive` runs just before the storage group is mounted. */
   start(grant: ActivationGrant, { witnessWriter, ...gap }: BegunEpoch, onActive: () => void): void {
-    const { files } = this.#parts;
+    const { files, background } = this.#parts;
     const active = new ActiveCopy({
       ...this.#options,
       ...grant,
@@ -65,16 +67,29 @@ export class ActiveRole {
       onLost: (reason) => this.#onLost(grant.epoch, reason),
     });
     this.#draining = false;
-    this.#purge = new DeletedItemPurge(this.#options);
     this.active = active;
     onActive();
-    const store = new StorageGroup({ ...files.mount(), journal: active, ...this.#options });
+    const store = new StorageGroup({ ...files.mount(), journal: active, background, ...this.#options });
     this.serving = { store, epoch: grant.epoch, ...gap, mode: grant.mode };
     const { epoch, inSync } = grant;
     this.#options.logger.info({ epoch, endLsn: files.endLsn, inSync }, 'this copy is active');
     this.early.passOn((channel, hello) => active.subscribe(channel, hello));
     this.#options.onServing(this.serving);
-    catchUp(store, this.#options.onFatal);
+    this.#startJobs(store);
+  }
+
+  /** The calendar service adds its own. All end with the store. */
+  #startJobs(store: StorageGroup): void {
+    const { quotaWarningPeriodMs, isJmapEnabled } = this.#options;
+    this.#purge = new DeletedItemPurge(this.#options, store.deletedItems);
+    store.background.add(
+      store.messageIdentities,
+      store.collections.indexer,
+      store.emailIndex.builds.job(isJmapEnabled),
+      store.deletedItems.erasure,
+      this.#purge,
+    );
+    if (quotaWarningPeriodMs !== undefined) store.background.add(store.quotaWarnings.job(quotaWarningPeriodMs));
   }
 
   witnessChanged(epoch: number, terms: WitnessTerms | undefined): void {
@@ -136,15 +151,11 @@ export class ActiveRole {
     return true;
   }
 
-  /** Runs every second: indexes, purges, warns of quotas, commits, publishes the hint, truncates the log. */
+  /** Runs every second: starts the jobs that have got work, commits, publishes the hint and truncates the log. */
   async commitDatabase(serving: Serving, active: ActiveCopy): Promise<void> {
-    const { files, truncateLog } = this.#parts;
-    const { quotaWarningPeriodMs, isJmapEnabled, onFatal } = this.#options;
+    const { files, background, truncateLog } = this.#parts;
+    background.wake();
     try {
-      catchUp(serving.store, onFatal);
-      serving.store.emailIndex.builds.run(isJmapEnabled).catch(unlessTemporary).catch(onFatal);
-      await this.#purge?.run(serving.store.deletedItems);
-      if (quotaWarningPeriodMs !== undefined) await serving.store.quotaWarnings.scan(quotaWarningPeriodMs);
       await files.commitMounted(serving.store);
       publishHint(this.#options, serving.epoch, { lsn: active.committedLsn, generation: files.generation });
       if ((await truncateLog()) > 0) active.logTruncated();
@@ -153,14 +164,4 @@ export class ActiveRole {
       active.lose(error.message);
     }
   }
-}
-
-/** Fills derived tables in the background. What the journal refuses for now is tried again before the next commit. */
-function catchUp(store: StorageGroup, onFatal: (error: unknown) => void): void {
-  store.messageIdentities.catchUp().catch(unlessTemporary).catch(onFatal);
-  store.collections.indexer.catchUp().catch(unlessTemporary).catch(onFatal);
-}
-
-function unlessTemporary(error: unknown): void {
-  if (!isProblem(error) || !error.temporary) throw error;
 }

@@ -1,54 +1,47 @@
 /**
- * Purges expired deleted items on the active copy. Only time in service ages them (store/database/passed-time.ts). It
- * checks rarely while none is due, and otherwise purges a bounded number at every database commit, by a log record.
+ * The job that counts an active copy's time in service, and purges what has expired. Only that time ages deleted items
+ * (store/database/passed-time.ts).
  */
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
-import { isProblem } from '../../base/problem.ts';
+import type { BackgroundJob } from '../../base/async/background-runner.ts';
+import type { Pacer } from '../../base/async/turns.ts';
 import type { DeletedItems } from '../../store/mail-store.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import { replicationLimits } from '../limits.ts';
 
-type Purged = Pick<DeletedItems, 'timePassed' | 'servedMs' | 'purgeExpired'> &
-  Partial<Pick<DeletedItems, 'hasBacklog'>>;
+type Options = Pick<CopyOptions, 'clock' | 'logger'>;
+type Purged = Pick<DeletedItems, 'timePassed' | 'servedMs' | 'purgeExpired'>;
 
-export class DeletedItemPurge {
-  readonly #clock: Clock;
-  readonly #logger: Logger;
+export class DeletedItemPurge implements BackgroundJob {
+  readonly name = 'expiry';
+  /** The time in service of all activations together, as of the last run. Null before the first. */
+  servedMs: number | null = null;
+  readonly #options: Options;
+  readonly #items: Purged;
   #dueMs = 0;
   /** The monotonic time up to which this activation's time in service has been logged. */
   #countedToMs: number;
-  #servedMs: number | null = null;
 
-  constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
-    this.#clock = clock;
-    this.#logger = logger;
-    this.#countedToMs = clock.monotonicMs();
+  constructor(options: Options, items: Purged) {
+    this.#options = options;
+    this.#items = items;
+    this.#countedToMs = options.clock.monotonicMs();
   }
 
-  /** The time in service of all activations together, as of the last run. Null before the first. */
-  get servedMs(): number | null {
-    return this.#servedMs;
+  dueMs(): number {
+    return this.#dueMs;
   }
 
-  /** If the journal temporarily refuses a change, the next run repeats it. Problem('NotActive') */
-  async run(deletedItems: Purged): Promise<void> {
-    const nowMs = this.#clock.monotonicMs();
-    if (nowMs < this.#dueMs && !deletedItems.hasBacklog) return;
-    try {
-      await this.#count(deletedItems, nowMs);
-      this.#servedMs = deletedItems.servedMs();
-      const purged = await deletedItems.purgeExpired();
-      if (purged === 0) this.#dueMs = nowMs + replicationLimits.purgeIntervalMs;
-      else this.#logger.info({ purged }, 'deleted items have expired and were purged');
-    } catch (error) {
-      if (!isProblem(error) || !error.temporary || error.code === 'NotActive') throw error;
+  /** Throws the journal's Problems, and is then still due. */
+  async run(pacer: Pacer): Promise<void> {
+    const { clock, logger } = this.#options;
+    const nowMs = clock.monotonicMs();
+    if (nowMs >= this.#countedToMs + replicationLimits.purgeIntervalMs) {
+      await this.#items.timePassed(nowMs - this.#countedToMs);
+      this.#countedToMs = nowMs;
     }
-  }
-
-  async #count(deletedItems: Pick<DeletedItems, 'timePassed'>, nowMs: number): Promise<void> {
-    const passedMs = nowMs - this.#countedToMs;
-    if (passedMs < replicationLimits.purgeIntervalMs) return;
-    await deletedItems.timePassed(passedMs);
-    this.#countedToMs = nowMs;
+    this.servedMs = this.#items.servedMs();
+    const purged = await this.#items.purgeExpired(pacer.step);
+    if (purged > 0) logger.info({ purged }, 'deleted items have expired and were purged');
+    this.#dueMs = nowMs + replicationLimits.purgeIntervalMs;
   }
 }

@@ -1,6 +1,8 @@
 /** The simulated ports of a copy's process, at each of which a bug can be planted. */
+import { AssertionError } from '../../base/assert.ts';
 import { onEveryTick } from '../../base/async/ticks.ts';
 import type { Clock } from '../../base/clock.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { CHECKS_PER_LIMIT, type DiskProbe, Watchdog } from '../../base/watchdog.ts';
 import type { CopyControl, CopyRequests } from '../../cluster/copy-control.ts';
@@ -78,6 +80,8 @@ export function portedCopy(options: PortedCopyOptions): { copy: SimulatedCopy; c
     onServing: options.onServing,
     onAnswer: options.onAnswer,
     onFatal: options.onFatal,
+    // Production only logs a job's bug. Here it must fail the seed.
+    onJobError: (error) => (isProblem(error) ? undefined : options.onFatal(new AssertionError(messageOf(error)))),
     onUnreadableFile: options.onUnreadableFile,
     wrapStore: (store) => ports.wrapStore?.(store, { host: name, clock }) ?? store,
     ...(ports.wrapServing === undefined ? {} : { wrapServing: ports.wrapServing }),

@@ -148,7 +148,6 @@ function onlineCopy(store: OnlineStore, device: MemoryPacks, afterStep: () => Pr
     list: async () => names(),
     size: async (path: string) => device.list()[names().indexOf(path.slice('packs/'.length))]?.length,
   };
-  let nowMs = 0;
   return {
     fills: () => describePacks(store.database.connection, disk),
     bodiesOf: async (pack) => bodiesOfPack(store.database.connection, pack),
@@ -157,7 +156,8 @@ function onlineCopy(store: OnlineStore, device: MemoryPacks, afterStep: () => Pr
     freeBytes: async () => Number.POSITIVE_INFINITY,
     reserveBytes: 0,
     // Every step moves one piece.
-    monotonicMs: () => (nowMs += 5),
+    pacer: { isOver: () => true, step: afterStep },
+    monotonicMs: () => 0,
     rest: afterStep,
     onProgress: () => undefined,
   };

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { runToEnd } from '../../base/async/turns.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { runJob } from '../../base/testing/run-job.ts';
 import { DEFAULT_CALENDAR } from '../../mail/collection-names.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { MAX_UID } from '../../mail/limits.ts';
@@ -140,7 +141,7 @@ test('collection index: any mix of stored and unstored messages, also in an old 
           await store.changeFlags(the.folder.id, one, { operation: 'add', flags: FLAG_DELETED, keywords: [] });
           await store.expunge(the.folder.id, one);
         },
-        store: () => store.collections.indexer.catchUp(),
+        store: () => runJob(store.collections.indexer),
         remount: () => the.remount(),
       };
       await actions[kind]();
@@ -178,15 +179,15 @@ test('collection index: after an upgrade, a repair and a move: it is stored with
   for (const cause of ['upgrade', 'repair']) {
     if (cause === 'repair') recount(the.world.database.connection);
     the.remount();
-    assert.equal(await the.readsOf(() => the.store().collections.indexer.catchUp()), 60, cause);
+    assert.equal(await the.readsOf(() => runJob(the.store().collections.indexer)), 60, cause);
     the.remount();
     assert.equal(await the.readsOf(the.index), 0, cause);
     check(the, the.index());
   }
   const { store: there } = makeWorld({ journal: new MemoryJournal({ epoch: 2 }), seed: 3 });
-  await there.collections.indexer.catchUp();
+  await runJob(there.collections.indexer);
   await move(the.store(), there, the.mailbox.guid);
-  await there.collections.indexer.catchUp();
+  await runJob(there.collections.indexer);
   const [moved] = there.collections.of(there.mailboxByAddress(the.mailbox.address)?.id ?? 0);
   const index = moved && runToEnd(there.collections.index(moved.folder));
   assert.deepEqual([index?.size, index?.tailLength], [60, 0]);
@@ -199,7 +200,7 @@ test('collection index: it is stored and changed during a listing: each object c
   const [expected, listing] = [names(the.index().entries()), the.index().entries()];
   const listed = [listing.next().value, listing.next().value] as ObjectEntry[];
   await the.write('first', eventOf('first', 1));
-  await the.store().collections.indexer.catchUp();
+  await runJob(the.store().collections.indexer);
   listed.push(listing.next().value as ObjectEntry);
   await the.write('e5', eventOf('u5', 1));
   assert.deepEqual(names([...listed, ...listing]), [...expected.filter((name) => name !== 'e5'), 'first', 'e5']);
@@ -211,10 +212,10 @@ test('collection index: a damaged object that is not stored yet: readers fail un
   const [place] = the.store().stored.contents(the.store().message(the.folder.id, 2)?.bodyId ?? 0).places;
   const flip = (): void => the.world.device.damage(place?.pack ?? 0, (place?.position ?? 0) + 40);
   flip();
-  await the.store().collections.indexer.catchUp();
+  await runJob(the.store().collections.indexer);
   assert.throws(the.index, { code: 'BodyDamaged' });
   flip();
   assert.equal(the.index().tailLength, 3);
-  await the.store().collections.indexer.catchUp();
+  await runJob(the.store().collections.indexer);
   assert.deepEqual([the.index().size, the.index().tailLength], [4, 0]);
 });

@@ -19,9 +19,8 @@ export const collectionLimits = {
   headersPerStep: 25,
   /** Stored entries that are read with one query. */
   rowsPerPage: 100,
-  /** For the background indexing (object-indexer.ts): the folders that one step looks at, and its pace. */
+  /** The folders that one step of the background indexing looks at (object-indexer.ts). */
   foldersPerStep: 200,
-  indexingStepsPerSecond: 80,
   /** Superseded messages that one change removes besides its own. */
   sweptPerChange: 100,
   /** Scheduling messages of one mailbox that no hub has accepted yet. */

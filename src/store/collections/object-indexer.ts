@@ -3,6 +3,7 @@
  * before the table existed, and those that a move, an undelete or a repair has brought. No reader waits for it.
  * Each step is one record, so copies stay equal and an interruption does no harm.
  */
+import type { BackgroundJob } from '../../base/async/background-runner.ts';
 import { isProblem } from '../../base/problem.ts';
 import { collectionOf, PENDING_FOLDER } from '../../mail/collection-names.ts';
 import { MAX_UID } from '../../mail/limits.ts';
@@ -13,7 +14,8 @@ import { collectionLimits as limits } from './limits.ts';
 import { type ReadBody, readEntry } from './object-entry.ts';
 import { indexedMessage } from './object-rows.ts';
 
-export class ObjectIndexer {
+export class ObjectIndexer implements BackgroundJob {
+  readonly name = 'collection index';
   readonly #port: ChangePort;
   readonly #body: ReadBody;
   readonly #onStored: (folderId: number) => void;
@@ -21,7 +23,6 @@ export class ObjectIndexer {
   readonly #due = new Set<number>();
   /** The folders that existed at the mount are scanned once. */
   #scan: { nextId: number; readonly endId: number; found: number[] } | undefined;
-  #isRunning = false;
 
   /** `onStored` is called when a folder's index has become complete. */
   constructor(port: ChangePort, body: ReadBody, onStored: (folderId: number) => void) {
@@ -43,28 +44,19 @@ export class ObjectIndexer {
     if (this.#scan !== undefined) this.#due.add(folderId);
   }
 
-  /** Call it every second. A concurrent call does nothing. Throws the journal's Problems. */
-  async catchUp(): Promise<void> {
-    const port = this.#port;
-    const { tally } = port.state();
-    if (this.#isRunning) return;
-    this.#scan ??= { nextId: 1, endId: tally.nextFolderId, found: [] };
+  dueMs(): number {
     const scan = this.#scan;
-    const hasWork = (): boolean => this.#due.size > 0 || scan.found.length > 0 || scan.nextId < scan.endId;
-    this.#isRunning = true;
-    try {
-      for (let step = 0; step < limits.indexingStepsPerSecond && hasWork(); step++) {
-        if (step > 0) await port.yieldTurn();
-        const lsn = await port.change((state) => this.#step(state, scan));
-        if (lsn !== undefined) await port.committed(lsn);
-      }
-    } finally {
-      this.#isRunning = false;
-    }
+    return scan === undefined || this.#due.size > 0 || scan.found.length > 0 || scan.nextId < scan.endId ? 0 : Infinity;
   }
 
-  /** Returns the LSN of its record, if it writes one. */
-  #step(state: PlanContext, scan: { nextId: number; found: number[] }): number | undefined {
+  /** Takes one step. Throws the journal's Problems. */
+  run(): Promise<void> {
+    return this.#port.change((state) => this.#step(state));
+  }
+
+  #step(state: PlanContext): void {
+    this.#scan ??= { nextId: 1, endId: state.tally.nextFolderId, found: [] };
+    const scan = this.#scan;
     if (this.#due.size === 0 && scan.found.length === 0) {
       scan.found = state.queries.objects.foldersBehind(scan.nextId, scan.nextId + limits.foldersPerStep);
       scan.nextId += limits.foldersPerStep;
@@ -72,14 +64,13 @@ export class ObjectIndexer {
     if (this.#due.size === 0) for (const folderId of scan.found.splice(0, 1)) this.#due.add(folderId);
     for (const folderId of this.#due.values().take(limits.foldersPerStep)) {
       const messages = this.#nextMessages(state, folderId);
-      const lsn = messages.length > 0 ? this.#port.record([{ type: 'ObjectsIndexed', folderId, messages }]) : undefined;
+      if (messages.length > 0) this.#port.record([{ type: 'ObjectsIndexed', folderId, messages }]);
       this.#due.delete(folderId);
       // A large folder goes to the back, so that it delays no small one.
       if (messages.length === limits.headersPerStep) this.#due.add(folderId);
       else this.#onStored(folderId);
-      if (lsn !== undefined) return lsn;
+      if (messages.length > 0) return;
     }
-    return undefined;
   }
 
   /** It stops at a damaged body. The next reader of the collection requests the folder again. */

@@ -34,17 +34,8 @@ export const emailLimits = {
   /** Folders whose changes are tracked in memory. Each mailbox counts as `mailboxWeight` additional folders. */
   trackedFolders: 2_000_000,
   mailboxWeight: 100,
-};
-
-export const buildLimits = {
   /** A background build starts this long after the last imported message. */
   quietMs: 3 * SECOND_MS,
-  /** A turn ends after this time or this many steps. */
-  turnMs: 5,
-  stepsPerTurn: 16,
-  pauseMs: 5,
-  /** A pause is repeated while others change the storage group, unless the mailbox is in use. */
-  pauses: 8,
 };
 
 export const threadLimits = {

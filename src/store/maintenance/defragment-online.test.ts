@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from '../../base/checksum.ts';
+import { unpaced } from '../../base/testing/run-job.ts';
 import { SAMPLE_STEP } from '../../base/testing/sample.ts';
 import { MIB } from '../../base/units.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
@@ -52,6 +53,7 @@ function copyOf(
 ): OnlineCopy & { readonly said: string[] } {
   const { database, device } = world;
   const said: string[] = [];
+  let looks = 0;
   return {
     said,
     fills: async () =>
@@ -67,6 +69,7 @@ function copyOf(
     freeBytes: async () => Number.POSITIVE_INFINITY,
     reserveBytes: 0,
     // A step moves two bodies.
+    pacer: { ...unpaced, isOver: () => ++looks % 2 === 0 },
     monotonicMs: everyLookTakes(2),
     rest: async () => undefined,
     onProgress: (line) => said.push(line),

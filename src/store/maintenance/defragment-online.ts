@@ -1,7 +1,7 @@
 /**
  * Defragments a running copy, active or passive: it empties sparsely used packs and releases the database's free pages.
- * It works in steps of a few milliseconds between changes, and pauses longer than it works. Each step is atomic, so it
- * can be stopped or killed at any point without losing its progress.
+ * It works in steps between changes, within the copy's budget for background work. Each step is atomic, so it can be
+ * stopped or killed at any point without losing its progress.
  *
  * An emptied pack is deleted after the next complete checkpoint has made the new positions durable (commit.ts).
  *
@@ -12,6 +12,7 @@
  * begun only if its mail fits above the disk's reserve, and the free space is checked again before every step.
  */
 
+import type { Pacer } from '../../base/async/turns.ts';
 import { ByteProgress, mebibytes } from '../../base/byte-progress.ts';
 import { Problem } from '../../base/problem.ts';
 import { MIB } from '../../base/units.ts';
@@ -20,8 +21,6 @@ import type { Database } from '../database/database.ts';
 import { SCHEMA_VERSION_WITH_FRAMES } from '../database/migrations.ts';
 import { BodyMover, type MoveCount } from './body-mover.ts';
 import {
-  DEFRAGMENT_REST_FACTOR,
-  DEFRAGMENT_STEP_MS,
   EMPTIED_BELOW_SHARE,
   FREE_PAGES_SHARE,
   SPACE_CHECK_MS,
@@ -61,6 +60,7 @@ export interface OnlineCopy {
   /** The free space on the copy's disk now, and how much of it a run must leave. */
   freeBytes(): Promise<number>;
   readonly reserveBytes: number;
+  readonly pacer: Pacer;
   monotonicMs(): number;
   rest(ms: number): Promise<void>;
   onProgress(line: string): void;
@@ -203,7 +203,7 @@ class Run {
         warmed = position + WARMED_BYTES;
       }
       const movedBefore = this.#moved.bytes;
-      index = await this.#step((store, isOver) => this.#moverOf(store).step(pack, ids, index, isOver));
+      index = await this.#step((store) => this.#moverOf(store).step(pack, ids, index, this.#copy.pacer.isOver));
       progress.add(Math.min(this.#moved.bytes - movedBefore, endBytes - progress.doneBytes));
     }
     // Bodies that were removed meanwhile, or are damaged, have not moved but count as progress.
@@ -232,19 +232,16 @@ class Run {
     if (this.#freedPages > 0) this.#copy.onProgress(`${this.#freedPages} free pages of the database were given back`);
   }
 
-  async #step<T>(work: (store: OnlineStore, isOver: () => boolean) => T): Promise<T> {
-    let tookMs = 0;
-    const result = await this.#copy.inTurn((store) => {
+  async #step<T>(work: (store: OnlineStore) => T): Promise<T> {
+    await this.#copy.pacer.step();
+    return await this.#copy.inTurn((store) => {
       // In every step, because a seed or a rollback can bring back an earlier schema.
       if (this.#compress && store.database.schemaVersion < SCHEMA_VERSION_WITH_FRAMES) throw schemaTooOld();
       const startedMs = this.#copy.monotonicMs();
-      const done = work(store, () => this.#copy.monotonicMs() - startedMs >= DEFRAGMENT_STEP_MS);
-      tookMs = this.#copy.monotonicMs() - startedMs;
-      return done;
+      const result = work(store);
+      this.#longestStepMs = Math.max(this.#longestStepMs, this.#copy.monotonicMs() - startedMs);
+      return result;
     });
-    this.#longestStepMs = Math.max(this.#longestStepMs, tookMs);
-    await this.#copy.rest(tookMs * DEFRAGMENT_REST_FACTOR);
-    return result;
   }
 }
 

@@ -39,9 +39,6 @@ export const MAX_LISTINGS = 16;
 export const MOVED_AT_ONCE_BYTES = 256 * KIB;
 /** Read ahead into the system's memory, so that no step of the serving thread waits for the disk. */
 export const WARMED_BYTES = 2 * MIB;
-/** A defragmentation works for this long, and then pauses for DEFRAGMENT_REST_FACTOR times as long as it worked. */
-export const DEFRAGMENT_STEP_MS = 4;
-export const DEFRAGMENT_REST_FACTOR = 4;
 /** A run that lacks space waits this long for a checkpoint to delete the packs that it has emptied. */
 export const SPACE_WAIT_MS = 15_000;
 export const SPACE_CHECK_MS = 250;

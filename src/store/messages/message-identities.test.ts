@@ -1,16 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
+import { runJob } from '../../base/testing/run-job.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { digestApplied } from '../digest.ts';
-import { IDENTITY_TURN } from '../limits.ts';
+import { IDENTITY_BATCH } from '../limits.ts';
 import { checkRows } from '../maintenance/check-database.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
 
 const ANNA = 'anna@example.test';
 /** Each has a head, which is a body too. */
-const DELIVERIES = IDENTITY_TURN.bodies + 10;
+const DELIVERIES = IDENTITY_BATCH.bodies + 10;
 
 async function filled() {
   const world = makeWorld({ packBytes: 1 << 20 });
@@ -32,52 +33,10 @@ test('message identities: turns note them: they are what they were before, and a
   const world = await filled();
   const [before, records] = [idsIn(world, world.inbox), world.journal.records.length];
   assert.equal(new Set(before).size, DELIVERIES);
-  await Promise.all([world.store.messageIdentities.catchUp(), world.store.messageIdentities.catchUp()]);
-  assert.deepEqual([world.journal.records.length - records, noted(world)], [2, IDENTITY_TURN.bodies]);
+  await runJob(world.store.messageIdentities);
+  assert.deepEqual([world.journal.records.length - records, noted(world)], [2, IDENTITY_BATCH.bodies]);
   assert.deepEqual(idsIn(world, world.inbox), before);
   assert.equal(rebuild(world).digest, digestApplied(world.database).sha256);
-});
-
-test('message identities: mail pours in: its turns wait until that is over', async () => {
-  const world = await filled();
-  const { store } = world;
-  await store.messageIdentities.catchUp();
-  const before = noted(world);
-  for (let id = 1; id <= DELIVERIES; id++) await store.deliver(newDelivery(DELIVERIES + id, [ANNA]));
-  await store.messageIdentities.catchUp();
-  assert.equal(noted(world), before);
-  await store.messageIdentities.catchUp();
-  assert.equal(noted(world), 2 * before);
-});
-
-test('message identities: a burst begins while older mail is processed: the batches stop until it is over', async () => {
-  const world = await filled();
-  const { messageIdentities } = world.store;
-  const running = messageIdentities.catchUp();
-  const burst = Array.from({ length: IDENTITY_TURN.calmBodies }, (_, id) => newDelivery(DELIVERIES + 1 + id, [ANNA]));
-  await Promise.all(burst.map((delivery) => world.store.deliver(delivery)));
-  await Promise.all([messageIdentities.catchUp(), running]);
-  assert.equal(noted(world), IDENTITY_TURN.bodies / 2);
-  await messageIdentities.catchUp();
-  assert.equal(noted(world), IDENTITY_TURN.bodies);
-});
-
-test('message identities: few messages of many bytes pour in: their turn waits too', async () => {
-  const world = makeWorld();
-  const { store } = world;
-  const { inbox } = await makeMailbox(store, ANNA);
-  const append = (count: number, text: string) =>
-    store.append(
-      inbox.id,
-      Array.from({ length: count }, () => newMessage(text)),
-    );
-  await append(IDENTITY_TURN.bodies - 1, 'a');
-  await store.messageIdentities.catchUp();
-  await append(20, 'a'.repeat(IDENTITY_TURN.calmBytes / 16));
-  await store.messageIdentities.catchUp();
-  assert.equal(noted(world), 0);
-  await store.messageIdentities.catchUp();
-  assert.equal(noted(world), IDENTITY_TURN.bodies);
 });
 
 test('message identities: messages go during a turn and after it: no row is left of them', async () => {
@@ -89,10 +48,10 @@ test('message identities: messages go during a turn and after it: no row is left
     await store.changeFlags(inbox, new UidSet().add(first, last), { operation: 'add', flags: 8, keywords: [] });
     await store.expunge(inbox);
   };
-  await Promise.all([store.messageIdentities.catchUp(), remove(1, 200)]);
-  assert.equal(noted(world), IDENTITY_TURN.bodies - 200);
+  await Promise.all([runJob(store.messageIdentities), remove(1, 200)]);
+  assert.equal(noted(world), IDENTITY_BATCH.bodies - 200);
   await remove(201, 300);
-  assert.equal(noted(world), IDENTITY_TURN.bodies - 300);
+  assert.equal(noted(world), IDENTITY_BATCH.bodies - 300);
   database.writeTally();
   assert.deepEqual(checkRows({ connection: database.connection, name: 'database', sizeBytes: 0 }), []);
 });
@@ -101,9 +60,9 @@ test('message identities: the log is busy, or the copy stops: the turn is given 
   const world = await filled();
   const { store, journal } = world;
   journal.isBusy = true;
-  await assert.rejects(store.messageIdentities.catchUp(), { code: 'LogBusy' });
+  await assert.rejects(runJob(store.messageIdentities), { code: 'LogBusy' });
   journal.isBusy = false;
-  const broken = store.messageIdentities.catchUp();
+  const broken = runJob(store.messageIdentities);
   store.stop('a test');
   await assert.rejects(broken, { code: 'NotActive' });
   assert.equal(noted(world), 0);
@@ -112,8 +71,8 @@ test('message identities: the log is busy, or the copy stops: the turn is given 
 test('message identities: the pack of a message is gone: its turn passes it over', async () => {
   const world = await filled();
   world.device.remove(1);
-  await world.store.messageIdentities.catchUp();
-  assert.deepEqual([noted(world), world.database.tally.identifiedBodyId], [0, 2 * IDENTITY_TURN.bodies]);
+  await runJob(world.store.messageIdentities);
+  assert.deepEqual([noted(world), world.database.tally.identifiedBodyId], [0, 2 * IDENTITY_BATCH.bodies]);
 });
 
 test('message identities: the same bytes with a head and without one, behind a long header: the same ids', async () => {

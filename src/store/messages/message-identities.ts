@@ -1,27 +1,25 @@
 /**
  * The id and the thread of each message (mail/message/identity.ts), stored in a table so that listing them reads no
- * mail. A background task fills the table in batches, for old and new mail alike, so no delivery waits for it. Each
+ * mail. A background job fills the table in batches, for old and new mail alike, so no delivery waits for it. Each
  * batch is one record, so copies stay equal and an interrupted batch does no harm.
  *
  * Readers do not wait either: an identity that is not stored yet is computed on request, with the same result.
  */
+import type { BackgroundJob } from '../../base/async/background-runner.ts';
+import type { Pacer } from '../../base/async/turns.ts';
 import { isProblem } from '../../base/problem.ts';
 import { identityOf, type MessageIdentity } from '../../mail/message/identity.ts';
 import { bodyNotFound } from '../bodies/contents.ts';
 import type { Packs } from '../bodies/packs.ts';
 import type { ChangePort } from '../change-port.ts';
-import type { Tally } from '../database/database.ts';
-import { IDENTITY_TURN } from '../limits.ts';
+import { IDENTITY_BATCH } from '../limits.ts';
 import type { IdentifiedBody } from './message-facts.ts';
 
-export class MessageIdentities {
+export class MessageIdentities implements BackgroundJob {
+  readonly name = 'message identities';
+  readonly priority = () => 'low' as const;
   readonly #port: ChangePort;
   readonly #packs: Pick<Packs, 'readBodyUnchecked'>;
-  #isCatchingUp = false;
-  /** The counters at the last call of `catchUp`. */
-  #seen: Pick<Tally, 'nextBodyId' | 'pack' | 'packEnd'> | undefined;
-  /** The next body id at the last call; 0 if that call found a burst. */
-  #dueBodyId = 0;
 
   constructor(port: ChangePort, packs: Pick<Packs, 'readBodyUnchecked'>) {
     this.#port = port;
@@ -33,43 +31,25 @@ export class MessageIdentities {
     return this.#port.state().queries.messageIdentities.of(bodyId) ?? this.#workOut(bodyId);
   }
 
-  /**
-   * Call it every second. It records batches while there are enough bodies for one; a concurrent call starts none. A
-   * burst suspends them, also for older mail, since they would slow it down. Throws the journal's Problems.
-   */
-  async catchUp(): Promise<void> {
-    const { nextBodyId, pack, packEnd } = this.#port.state().tally;
-    const seen = this.#seen ?? { nextBodyId, pack, packEnd };
-    const newBytes = pack === seen.pack ? packEnd - seen.packEnd : Number.POSITIVE_INFINITY;
-    const isCalm = nextBodyId - seen.nextBodyId <= IDENTITY_TURN.calmBodies && newBytes <= IDENTITY_TURN.calmBytes;
-    this.#dueBodyId = isCalm ? nextBodyId : 0;
-    this.#seen = { nextBodyId, pack, packEnd };
-    if (this.#isCatchingUp) return;
-    this.#isCatchingUp = true;
-    try {
-      while (this.#isTurnDue()) await this.#takeTurn();
-    } finally {
-      this.#isCatchingUp = false;
-    }
+  /** It is due when there are enough bodies for a batch. */
+  dueMs(): number {
+    const { nextBodyId, identifiedBodyId } = this.#port.state().tally;
+    return nextBodyId - identifiedBodyId > IDENTITY_BATCH.bodies ? 0 : Infinity;
   }
 
-  #isTurnDue(): boolean {
-    return this.#dueBodyId - this.#port.state().tally.identifiedBodyId > IDENTITY_TURN.bodies;
-  }
-
-  async #takeTurn(): Promise<void> {
+  /** Records one batch. Throws the journal's Problems. */
+  async run(pacer: Pacer): Promise<void> {
     const port = this.#port;
     const { bodyIds, throughBodyId } = await port.change(({ queries }) =>
-      queries.messageIdentities.waiting(IDENTITY_TURN.bodies),
+      queries.messageIdentities.waiting(IDENTITY_BATCH.bodies),
     );
     const bodies: IdentifiedBody[] = [];
-    for (let from = 0; from < bodyIds.length; from += IDENTITY_TURN.readAtOnce) {
-      await port.yieldTurn();
-      const some = bodyIds.slice(from, from + IDENTITY_TURN.readAtOnce);
+    for (let from = 0; from < bodyIds.length; from += IDENTITY_BATCH.bodiesPerStep) {
+      const some = bodyIds.slice(from, from + IDENTITY_BATCH.bodiesPerStep);
       bodies.push(...(await port.change(() => some.flatMap((bodyId) => this.#identified(bodyId) ?? []))));
+      await pacer.step();
     }
-    await port.yieldTurn();
-    await port.committed(await port.change(() => port.record([{ type: 'MessagesIdentified', throughBodyId, bodies }])));
+    await port.change(() => port.record([{ type: 'MessagesIdentified', throughBodyId, bodies }]));
   }
 
   /** Undefined for a body that no longer exists, or is damaged. */

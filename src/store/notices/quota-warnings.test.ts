@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runJob, unpaced } from '../../base/testing/run-job.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { QUOTA_SCAN } from '../limits.ts';
@@ -19,7 +20,10 @@ async function add(world: World, sizeBytes: number, address = ANNA): Promise<voi
 /** Returns all of Anna's warnings. */
 async function scan(world: World, afterMs = QUOTA_SCAN.pauseMs): Promise<readonly string[]> {
   world.clock.nowMs += afterMs;
-  await world.store.quotaWarnings.scan(() => WEEK_MS);
+  await runJob(
+    world.store.quotaWarnings.job(() => WEEK_MS),
+    world.clock.nowMs,
+  );
   return mailOf(world, ANNA).filter((line) => line !== 'INBOX: mail');
 }
 
@@ -43,7 +47,7 @@ test('quota warnings: over the quota, with rules and a failover after any record
   await add(world, 100);
   await world.store.settings.setLimits(ALL_MAILBOXES, { storageBytes: 0, messages: 1 });
   const before = world.journal.records.length;
-  await world.store.quotaWarnings.scan(() => undefined);
+  await runJob(world.store.quotaWarnings.job(() => undefined));
   assert.equal(world.journal.records.length, before, 'they are off');
   assert.deepEqual([await scan(world), mailOf(world, BO), outboxOf(world)], [[FULL], [], []]);
   for (let kept = before; kept <= world.journal.records.length; kept++) {
@@ -54,14 +58,14 @@ test('quota warnings: over the quota, with rules and a failover after any record
 
 test('quota warnings: many mailboxes above a warning quota: each step is bounded, and all are reached', async () => {
   const world = await rulesWorld({});
-  const all = Array.from({ length: QUOTA_SCAN.mailboxesPerStep + 20 }, (_, index) => `user${index}@example.test`);
+  const all = Array.from({ length: 2 * QUOTA_SCAN.mailboxesPerStep }, (_, index) => `user${index}@example.test`);
   for (const address of all) await makeMailbox(world.store, address);
-  const large = all.slice(-20);
-  for (const address of large) await add(world, 1_024, address);
+  for (const address of all) await add(world, 1_024, address);
   await world.store.settings.setLimits(ALL_MAILBOXES, { warningBytes: 1_024 });
   const isWarned = (address: string) => mailOf(world, address).includes('INBOX: Your mailbox is larger than 1 KB');
-  for (const expected of [0, QUOTA_SCAN.warningsPerStep, 20]) {
-    await scan(world, 0);
-    assert.equal(large.filter(isWarned).length, expected);
-  }
+  const job = world.store.quotaWarnings.job(() => WEEK_MS);
+  await job.run(unpaced);
+  assert.ok(all.filter(isWarned).length <= QUOTA_SCAN.mailboxesPerStep);
+  await runJob(job);
+  assert.ok(all.every(isWarned));
 });

@@ -5,9 +5,9 @@
  * Marks record what was sent. They are in the log and move with the mailbox. If a failover keeps a warning and loses
  * its marks, the delivery id prevents a second one that day.
  */
+import type { BackgroundJob } from '../../base/async/background-runner.ts';
 import { sha256 } from '../../base/checksum.ts';
 import type { Clock } from '../../base/clock.ts';
-import { isProblem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
@@ -38,27 +38,22 @@ export class QuotaWarnings {
     this.#clock = clock;
   }
 
-  /** Takes one bounded step. `readPeriodMs` returns undefined while warnings are off. Problem('NotActive') */
-  async scan(readPeriodMs: () => number | undefined): Promise<void> {
-    if (this.#clock.monotonicMs() < this.#pausedUntilMs) return;
-    const periodMs = readPeriodMs();
-    if (periodMs === undefined) return this.#pause(QUOTA_SCAN.offPauseMs);
-    try {
-      await this.#port.change(() => this.#step(periodMs));
-    } catch (error) {
-      // If the journal refuses changes for now, the next step continues at the same mailbox.
-      if (!isProblem(error) || !error.temporary || error.code === 'NotActive') throw error;
-    }
+  /** `readPeriodMs` returns undefined while warnings are off. */
+  job(readPeriodMs: () => number | undefined): BackgroundJob {
+    return {
+      name: 'quota warnings',
+      dueMs: () => this.#pausedUntilMs,
+      run: () => this.#port.change(() => this.#step(readPeriodMs())),
+    };
   }
 
-  #step(periodMs: number): void {
+  /** If the journal refuses a warning, the next step checks the same mailboxes. */
+  #step(periodMs: number | undefined): void {
+    if (periodMs === undefined) return this.#pause(QUOTA_SCAN.offPauseMs);
     const { mailboxes, next } = this.#port.state().queries.mailboxRows.byId(this.#afterId, QUOTA_SCAN.mailboxesPerStep);
-    let warnings = 0;
     for (const mailbox of mailboxes) {
       const facts = planWarning(this.#port.state(), mailbox, periodMs);
       if (facts !== undefined) this.#port.record(facts);
-      this.#afterId = mailbox.id;
-      if (facts !== undefined && ++warnings === QUOTA_SCAN.warningsPerStep) return;
     }
     this.#afterId = next ?? 0;
     if (next === undefined) this.#pause(QUOTA_SCAN.pauseMs);

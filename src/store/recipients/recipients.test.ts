@@ -146,9 +146,7 @@ test('people: removed 30 days ago: gone for good with everything, step by step, 
   const serve = async (days: number) => {
     clock.nowMs += days * DAY_MS;
     await store.deletedItems.timePassed(days * DAY_MS);
-    let steps = 0;
-    while ((await store.deletedItems.purgeExpired()) > 0) steps += 1;
-    return steps;
+    return await store.deletedItems.purgeExpired();
   };
   // The period in which it was removed counts as a whole.
   assert.deepEqual([await serve(1), await serve(29)], [0, 0]);

@@ -1,18 +1,13 @@
 /** Lists, restores and purges deleted items. Long changes take several records, and yield in between. */
 
 import { present } from '../../base/assert.ts';
+import type { YieldTurn } from '../../base/async/turns.ts';
 import { isCollectionFolder } from '../../mail/collection-names.ts';
 import { privateFolderName, sentFolderName } from '../../mail/mailbox-name.ts';
 import type { ChangePort } from '../change-port.ts';
 import { agedLsn, datesWithin, type Period } from '../database/passed-time.ts';
 import { planFolder, validName } from '../folders/plan-folders.ts';
-import {
-  DELIVERY_MEMORY_MS,
-  MAILBOXES_PER_TURN,
-  PURGED_AT_ONCE,
-  REMOVED_MAILBOX_RETENTION_MS,
-  RESTORE_SLICE_MESSAGES,
-} from '../limits.ts';
+import { DELIVERY_MEMORY_MS, PURGED_AT_ONCE, REMOVED_MAILBOX_RETENTION_MS, RESTORE_SLICE_MESSAGES } from '../limits.ts';
 import type { DeletedItems } from '../mail-store.ts';
 import type { Folder } from '../mail-types.ts';
 import type { DeletedItem, RestoreOptions } from '../mailbox-state.ts';
@@ -42,10 +37,6 @@ export class StoredDeletedItems implements DeletedItems {
     this.#queries = queries;
     this.erasure = new Erasure(port);
     this.#expiry = new Expiry(port);
-  }
-
-  get hasBacklog(): boolean {
-    return this.erasure.isRunning || this.#expiry.isRunning;
   }
 
   list(mailboxId: number, limit: number, isOwner = false): readonly DeletedItem[] {
@@ -98,25 +89,25 @@ export class StoredDeletedItems implements DeletedItems {
     return this.#queries.periods().reduce((sum, { passedMs }) => sum + passedMs, 0);
   }
 
-  async purgeExpired(): Promise<number> {
-    // No period can end meanwhile and be missed, because the task that counts the time is also the one that calls this.
+  async purgeExpired(step?: YieldTurn): Promise<number> {
+    // No period can end meanwhile and be missed, because the job that counts the time is also the one that calls this.
     const periods = this.#queries.periods();
-    const removed = (await this.erasure.step()) + (await this.#expiry.step(periods, this.servedMs()));
-    return this.hasBacklog ? removed : removed + (await this.#purgeDeleted(periods));
-  }
-
-  async #purgeDeleted(periods: readonly Period[]): Promise<number> {
-    let purged = 0;
-    for (let looked = 1, id = this.#queries.nextWithDeletedItems(0); id !== undefined; looked++) {
+    let removed = await this.#expiry.run(periods, this.servedMs(), step);
+    /** Repeats `purge` until it removes nothing. */
+    const repeat = async (purge: (state: PlanContext) => number): Promise<void> => {
+      for (let count = 1; count > 0; removed += count) {
+        count = await this.#port.change(purge);
+        await step?.();
+      }
+    };
+    for (let id = this.#queries.nextWithDeletedItems(0); id !== undefined; ) {
       const mailboxId = id;
-      if (looked % MAILBOXES_PER_TURN === 0) await this.#port.yieldTurn();
-      id = await this.#port.change((state) => {
-        purged += this.#purge(state, periods, mailboxId, PURGED_AT_ONCE - purged);
-        return purged < PURGED_AT_ONCE ? this.#queries.nextWithDeletedItems(mailboxId) : undefined;
-      });
+      await repeat((state) => this.#purge(state, periods, mailboxId));
+      id = this.#queries.nextWithDeletedItems(mailboxId);
     }
-    if (purged > 0) return purged;
-    return await this.#port.change((state) => this.#purgeMailbox(state, periods) + this.#temporary.purge(state));
+    await repeat((state) => this.#purgeMailbox(state, periods));
+    await repeat((state) => this.#temporary.purge(state));
+    return removed;
   }
 
   /** Takes one step in the purge of a mailbox that was removed long ago. */
@@ -131,7 +122,7 @@ export class StoredDeletedItems implements DeletedItems {
     return size;
   }
 
-  #purge(state: PlanContext, periods: readonly Period[], mailboxId: number, limit: number): number {
+  #purge(state: PlanContext, periods: readonly Period[], mailboxId: number): number {
     // The deleted items of a removed mailbox are purged together with it.
     if (state.queries.mailboxById(mailboxId) === undefined) return 0;
     const recent = datesWithin(periods, state.tally, quotaOf(state, mailboxId).retentionMs);
@@ -140,7 +131,8 @@ export class StoredDeletedItems implements DeletedItems {
       for (const fact of planHoldExpiry(state, mailboxId, recent)) this.#port.record([fact]);
       return 0;
     }
-    const expired = withoutSubmitted(state.queries, mailboxId, this.#queries.expiredItems(mailboxId, recent, limit));
+    const items = this.#queries.expiredItems(mailboxId, recent, PURGED_AT_ONCE);
+    const expired = withoutSubmitted(state.queries, mailboxId, items);
     if (expired.length > 0) this.#port.record([planPurge(expired)]);
     return expired.length;
   }

@@ -5,10 +5,11 @@
  * content index.
  */
 
+import type { BackgroundJob } from '../../base/async/background-runner.ts';
 import { Problem } from '../../base/problem.ts';
 import type { ChangePort } from '../change-port.ts';
 import type { Fact } from '../facts.ts';
-import { ERASED_SLICES_PER_STEP } from '../limits.ts';
+import { PROMPTLY_ERASED_SLICES } from '../limits.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { planMailboxRemoval } from '../recipients/plan-removal.ts';
 import { ARRIVING, MOVED_TO, recipientAnnotation } from '../recipients/recipient-annotations.ts';
@@ -22,16 +23,14 @@ import { planEndOfMailbox } from './plan-retention.ts';
  */
 type Presence = 'home' | 'moving' | 'purged' | 'rights' | 'erased' | 'none';
 
-export class Erasure {
+export class Erasure implements BackgroundJob {
+  readonly name = 'erasure';
   readonly #port: ChangePort;
-  #isRunning = false;
+  /** True at first, because an earlier activation may have left rows. */
+  #mayHaveRows = true;
 
   constructor(port: ChangePort) {
     this.#port = port;
-  }
-
-  get isRunning(): boolean {
-    return this.#isRunning;
   }
 
   presenceOf(guid: string): Presence {
@@ -66,27 +65,24 @@ export class Erasure {
         throw new Problem('MailboxNotFound', `Cannot erase mailbox ${guid}: it has just moved. Run the command again.`);
       this.#port.record(planErasure(state, guid));
     });
-    await this.step();
-  }
-
-  /** Deletes a bounded number of rows of erased mailboxes, and returns how many. */
-  async step(): Promise<number> {
-    let deleted = 0;
-    for (let slices = 0; slices < ERASED_SLICES_PER_STEP; slices++) {
-      deleted += await this.#port.change((state) => this.#deleteSlice(state));
-      if (!this.#isRunning) break;
-      await this.#port.yieldTurn();
+    this.#mayHaveRows = true;
+    for (let slices = 0; slices < PROMPTLY_ERASED_SLICES && this.#mayHaveRows; slices++) {
+      if (slices > 0) await this.#port.yieldTurn();
+      await this.run();
     }
-    return deleted;
   }
 
-  #deleteSlice(state: PlanContext): number {
-    const [mailboxId] = state.queries.former.erasingIds();
-    this.#isRunning = mailboxId !== undefined;
-    if (mailboxId === undefined) return 0;
-    const { facts, size } = planEndOfMailbox(state, mailboxId);
-    this.#port.record(facts);
-    return size;
+  dueMs(): number {
+    return this.#mayHaveRows ? 0 : Infinity;
+  }
+
+  /** Deletes one slice of an erased mailbox's rows. */
+  run(): Promise<void> {
+    return this.#port.change((state) => {
+      const [mailboxId] = state.queries.former.erasingIds();
+      if (mailboxId === undefined) this.#mayHaveRows = false;
+      else this.#port.record(planEndOfMailbox(state, mailboxId).facts);
+    });
   }
 }
 

@@ -3,6 +3,7 @@
  * recoverable for a time, and a hold keeps it. The position of a pass is not stored: a failover starts a new one.
  */
 
+import type { YieldTurn } from '../../base/async/turns.ts';
 import { isMailFolder } from '../../mail/collection-names.ts';
 import { QUARANTINE_FOLDER } from '../../mail/mailbox-name.ts';
 import { ageLimitFor, ageLimitSettings } from '../../settings/mailbox-settings.ts';
@@ -10,7 +11,7 @@ import { UNLIMITED } from '../../settings/setting.ts';
 import type { ChangePort } from '../change-port.ts';
 import type { Period } from '../database/passed-time.ts';
 import { runsOf } from '../database/uid-ranges.ts';
-import { CHANGE_SLICE_MESSAGES, EXPIRY, PERIOD_PRECISION } from '../limits.ts';
+import { CHANGE_SLICE_MESSAGES, EXPIRY_INTERVAL_MS, PERIOD_PRECISION } from '../limits.ts';
 import type { Folder } from '../mail-types.ts';
 import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { planRemoval } from '../messages/plan-messages.ts';
@@ -33,23 +34,17 @@ export class Expiry {
     this.#port = port;
   }
 
-  get isRunning(): boolean {
-    return this.#pass !== undefined;
-  }
-
-  /** Continues the current pass, or starts one that is due. Returns the number of expired messages. */
-  async step(periods: readonly Period[], servedMs: number): Promise<number> {
-    if (!this.isRunning && servedMs >= this.#dueAtServedMs) {
+  /** Finishes an interrupted pass, or makes one that is due. Returns the number of expired messages. */
+  async run(periods: readonly Period[], servedMs: number, step?: YieldTurn): Promise<number> {
+    if (this.#pass === undefined && servedMs >= this.#dueAtServedMs) {
       this.#pass = { mailboxId: ALL_MAILBOXES, folderIds: [] };
-      this.#dueAtServedMs = servedMs + EXPIRY.intervalMs;
+      this.#dueAtServedMs = servedMs + EXPIRY_INTERVAL_MS;
     }
     let expired = 0;
-    for (let checks = 1; checks <= EXPIRY.checksPerStep && expired < EXPIRY.messagesPerStep; checks++) {
+    while (this.#pass !== undefined) {
       const pass = this.#pass;
-      if (pass === undefined) break;
-      const count = await this.#port.change((state) => this.#checkNext(state, periods, pass));
-      expired += count;
-      if (count > 0 || checks % EXPIRY.checksPerTurn === 0) await this.#port.yieldTurn();
+      expired += await this.#port.change((state) => this.#checkNext(state, periods, pass));
+      await step?.();
     }
     return expired;
   }

@@ -1,11 +1,12 @@
 /** One seeded sequence of changes by a mailbox's owner and a grantee, with real IMAP sessions and JMAP on one store. */
+
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import { setImmediate as yieldTurn } from 'node:timers/promises';
 import { allSessions } from '../../../src/access/all-sessions.ts';
+import { backgroundLimits } from '../../../src/base/async/background-runner.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
-import { isProblem } from '../../../src/base/problem.ts';
 import { type Random, SeededRandom } from '../../../src/base/random.ts';
 import { MemoryNetwork } from '../../../src/base/testing/memory-network.ts';
 import { decodeHello } from '../../../src/copy-api/copy-protocol.ts';
@@ -14,7 +15,7 @@ import { folderObjectId } from '../../../src/mailbox/account/object-ids.ts';
 import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
 import { directLine, type ImapLine } from '../../../src/sim/clients/imap-connection.ts';
 import { oneOf } from '../../../src/sim/faults/fault.ts';
-import { buildLimits } from '../../../src/store/emails/limits.ts';
+import { emailLimits } from '../../../src/store/emails/limits.ts';
 import { Caches } from './caches.ts';
 import { Actor, folderChanges, GRANTEE, messageChanges } from './changes.ts';
 import { Client } from './client.ts';
@@ -101,14 +102,18 @@ export async function runSequence(t: TestContext, seed: number, accepted: Set<st
   return early.partialPages;
 }
 
+const building = new WeakSet<TestUser['store']>();
+
 /** Starts the background build as an import would, and lets it take a few turns. */
 async function buildSome({ clock }: JmapWorld, { store, mailbox }: TestUser, random: Random): Promise<void> {
   store.emailIndex.builds.noteFilled(mailbox.id);
-  await clock.advance(buildLimits.quietMs);
-  store.emailIndex.builds.run().catch((error: unknown) => assert(isProblem(error, 'NotActive'), error as Error));
+  await clock.advance(emailLimits.quietMs);
+  if (!building.has(store)) store.background.add(store.emailIndex.builds.job());
+  building.add(store);
+  store.background.wake();
   for (let turns = random.below(3); turns >= 0; turns--) {
     await yieldTurn();
-    await clock.advance(buildLimits.pauseMs);
+    await clock.advance(backgroundLimits.pauseMs);
   }
 }
 

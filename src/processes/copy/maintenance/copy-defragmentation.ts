@@ -1,6 +1,7 @@
 /** The defragmentation of a running copy: one run at a time, on command, after the scrub or after an erasure. */
 
 import type { CopyMaintenanceReport } from '../../../admin/context.ts';
+import type { Pacer } from '../../../base/async/turns.ts';
 import { sleep } from '../../../base/clock.ts';
 import { messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
 import { FileSystemDisk } from '../../../platform/disk/disk.ts';
@@ -25,6 +26,7 @@ export interface CopyDefragmentationOptions extends Pick<CopyOptions, 'storageGr
   readonly root: string;
   readonly jobs: MaintenanceJobs;
   readonly inTurn: InTurn;
+  readonly pacer: Pacer;
 }
 
 export class CopyDefragmentation {
@@ -99,7 +101,7 @@ export class CopyDefragmentation {
   }
 
   #onlineCopy(onProgress: (line: string) => void): OnlineCopy {
-    const { root, jobs, clock, inTurn } = this.#options;
+    const { root, jobs, clock, inTurn, pacer } = this.#options;
     return {
       fills: () => jobs.run({ job: 'fills' }),
       bodiesOf: (pack) => jobs.run({ job: 'bodies', pack }),
@@ -113,6 +115,7 @@ export class CopyDefragmentation {
       freeBytes: () => freeBytesIn(root),
       // Well above the level at which the copy refuses mail (disk-space-monitor.ts).
       reserveBytes: replicationLimits.enoughFreeBytes,
+      pacer,
       monotonicMs: () => clock.monotonicMs(),
       rest: (ms) => sleep(clock, ms),
       onProgress,

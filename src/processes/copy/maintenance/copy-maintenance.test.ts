@@ -8,6 +8,7 @@ import { crc32 } from '../../../base/checksum.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { HANG_LIMIT_MS } from '../../../base/testing/hang-limit.ts';
 import { MemoryNetwork } from '../../../base/testing/memory-network.ts';
+import { unpaced } from '../../../base/testing/run-job.ts';
 import { stallProofClock } from '../../../base/testing/stall-proof-clock.ts';
 import type { Channel } from '../../../base/wire/network.ts';
 import { copyEndpoint, decodeHello, REPAIR_SERVICE } from '../../../copy-api/copy-protocol.ts';
@@ -76,6 +77,7 @@ async function withPair(story: (pair: Pair) => Promise<void>, forms: readonly Fo
       clock: stallProofClock,
       logger: silentLogger,
       state: () => ({ endLsn: 1, isActive: index === 0 }),
+      pacer: unpaced,
       inTurn: (work) => files.inTurn(work),
       parts,
       onDatabaseDamaged: (what) => databaseDamage.push(what),

@@ -2,7 +2,9 @@
  * The maintenance of a running copy: the daily scrub and defragmentation, repairs, and the comparison of idle copies.
  * Each long job runs in a thread of its own.
  */
+
 import type { CopyComparison, CopyMaintenanceReport } from '../../../admin/context.ts';
+import type { Pacer } from '../../../base/async/turns.ts';
 import type { Cancel } from '../../../base/clock.ts';
 import { messageOf } from '../../../base/problem.ts';
 import type { Channel } from '../../../base/wire/network.ts';
@@ -19,6 +21,8 @@ import { type MaintenanceLimits, maintenanceLimits } from './maintenance-limits.
 import { PartRepair, type PartRepairOptions } from './part-repair.ts';
 
 export interface CopyMaintenanceOptions extends Omit<PartRepairOptions, 'onDiskRefuses' | 'retryMs' | 'maxDamages'> {
+  /** The defragmentation's share of the serving thread. */
+  readonly pacer: Pacer;
   /** The last record of the log, and whether this copy is the one that serves. */
   readonly state: () => { readonly endLsn: number; readonly isActive: boolean };
   /** Called if the scrub finds the database damaged, or a repair cannot be written to a pack. */
