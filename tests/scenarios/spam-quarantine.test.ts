@@ -186,7 +186,7 @@ test('spam quarantine: more than a page: all is listed, and only held mail expir
   const { deletedItems } = world.cluster.hosted(FIRST).store;
   const countAfter = async (days: number) => {
     await world.finish(deletedItems.timePassed(days * DAY_MS));
-    while ((await world.finish(deletedItems.purgeExpired())) > 0);
+    await world.finish(deletedItems.purgeExpired());
     return new Set(await list('Identity')).size;
   };
   world.clock.skip(400 * DAY_MS);

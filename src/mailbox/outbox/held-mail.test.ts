@@ -63,7 +63,7 @@ test('held mail: the account gives up its address and is purged: the hub must fi
   for (const days of [1, 31]) {
     clock.nowMs += days * DAY_MS;
     await store.deletedItems.timePassed(days * DAY_MS);
-    while ((await store.deletedItems.purgeExpired()) > 0);
+    await store.deletedItems.purgeExpired();
   }
   assert.deepEqual(store.recipients.removed(), []);
   assert.deepEqual(

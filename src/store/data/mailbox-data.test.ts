@@ -182,7 +182,7 @@ test('mailbox data: removed and connected: it has the same rows; purged after a 
     await store.deletedItems.timePassed(86_400_000);
     world.clock.nowMs += 2 * REMOVED_MAILBOX_RETENTION_MS;
     await store.deletedItems.timePassed(2 * REMOVED_MAILBOX_RETENTION_MS);
-    while ((await store.deletedItems.purgeExpired()) > 0);
+    await store.deletedItems.purgeExpired();
     // A moved user keeps her right on Bo's folder.
     const held = store.settings.rightsHeldBy(guid);
     assert.equal(held.length, Number(isMoved));

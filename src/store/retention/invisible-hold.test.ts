@@ -72,7 +72,7 @@ const changing: ((world: World, choice: number) => Promise<unknown>)[] = [
   async ({ store, clock }, choice) => {
     clock.nowMs += choice * DAY_MS;
     await store.deletedItems.timePassed(choice * DAY_MS);
-    while ((await store.deletedItems.purgeExpired()) > 0);
+    await store.deletedItems.purgeExpired();
   },
 ];
 

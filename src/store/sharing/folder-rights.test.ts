@@ -59,7 +59,7 @@ async function purge({ store, clock }: World): Promise<void> {
   for (let period = 0; period < 2; period++) {
     clock.nowMs += REMOVED_MAILBOX_RETENTION_MS;
     await store.deletedItems.timePassed(REMOVED_MAILBOX_RETENTION_MS);
-    while ((await store.deletedItems.purgeExpired()) > 0);
+    await store.deletedItems.purgeExpired();
   }
 }
 

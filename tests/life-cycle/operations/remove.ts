@@ -57,7 +57,7 @@ export const purge: Operation = {
       for (const { store } of world.groups) {
         // The first period holds the dates of the removals, and the second one outlasts them.
         for (const _ of [1, 2]) await world.finish(store.deletedItems.timePassed(REMOVED_MAILBOX_RETENTION_MS + 1));
-        while ((await world.finish(store.deletedItems.purgeExpired())) > 0);
+        await world.finish(store.deletedItems.purgeExpired());
       }
       for (const mailbox of model.removedMailboxes) mailbox.isPurged = true;
     },
