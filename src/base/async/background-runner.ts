@@ -26,7 +26,7 @@ export type Priority = keyof typeof backgroundLimits.maxPauseMs;
 
 export interface BackgroundJob {
   readonly name: string;
-  /** When it next has work, on the monotonic clock: 0 for now, Infinity for never. Must be cheap, and must not throw. */
+  /** The monotonic time of its next work: 0 for now, Infinity for never. Must be cheap, and must not throw. */
   dueMs(): number;
   /** Absent: `normal`. */
   priority?(): Priority;
@@ -133,7 +133,7 @@ export class BackgroundRunner {
     });
   }
 
-  /** Resumes one waiter in each turn of the event loop. If it soon waits for I/O, the next gets the rest of the slice. */
+  /** Resumes one waiter in each event-loop turn. If it soon waits for I/O, the next gets the rest of the slice. */
   async #admit(): Promise<void> {
     const { clock } = this.#options;
     while (this.#waiting.length > 0) {
