@@ -62,11 +62,11 @@ export const dav: Disturbances = {
     'c:calendar-query',
     () => `<prop><getetag/></prop>${eventFilter(eventTests.join(''))}`,
   ),
-  'free/busy of 50,000 events for 800 days': asks(
+  'free/busy of 20,000 events in 800 days': asks(
     manyEvents,
     'calendars',
     'c:free-busy-query',
-    () => `<c:time-range ${RANGE}/>`,
+    () => `<c:time-range start="${hour(4_999 - 800 * 24)}" end="${hour(4_999)}"/>`,
   ),
   'a published calendar of 50,000 events': subscribes,
   'a query tests 50,000 contacts for 64 conditions': asks(

@@ -5,6 +5,8 @@ import { SeededRandom } from '../base/random.ts';
 import { DEFAULT_ADDRESS_BOOK, DEFAULT_CALENDAR } from '../mail/collection-names.ts';
 import { FLAG_DELETED } from '../mail/flags.ts';
 import { UidSet } from '../mail/uid-set.ts';
+import { SessionScheduler } from '../mailbox/account/session-scheduler.ts';
+import { TimeSlice } from '../mailbox/account/time-slice.ts';
 import { collectionLimits } from '../store/collections/limits.ts';
 import type { Target } from './protocol.ts';
 import { cardText, type DavWorld, eventText, readAll, startDavWorld, targetOf } from './testing/dav-world.ts';
@@ -174,4 +176,25 @@ test('quota: a full mailbox: refuses a new event, and can still delete one', asy
   await assert.rejects(client.call('put', { ...target, name: 'b', text: eventText('b') }), { code: 'MailboxFull' });
   await client.call('remove', { ...target, name: 'a' });
   assert.equal(anna.store.settings.usedBytes(anna.mailbox.id), 0);
+});
+
+test('DAV objects: parsing a contact uses up the time slice: it is stored in another turn', async (t) => {
+  const { anna, client } = await start(t);
+  const put = (name: string) =>
+    client.call('put', { ...targetOf(anna, DEFAULT_ADDRESS_BOOK), name, text: cardText(name, 'Ben') });
+  await put('first');
+  const order: string[] = [];
+  const [{ collections }, { next }] = [anna.store, SessionScheduler.prototype];
+  const change = collections.change.bind(collections);
+  t.mock.method(TimeSlice.prototype, 'isOver', () => true);
+  t.mock.method(SessionScheduler.prototype, 'next', function (this: SessionScheduler, mailboxId: number) {
+    order.push('yield');
+    return next.call(this, mailboxId);
+  });
+  t.mock.method(collections, 'change', (...args: Parameters<typeof change>) => {
+    order.push('store');
+    return change(...args);
+  });
+  await put('second');
+  assert.deepEqual(order, ['yield', 'store']);
 });

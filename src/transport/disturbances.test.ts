@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { SMTPConnection } from 'smtp-server/lib/smtp-connection.js';
+import { countInTurns } from '../base/testing/count-in-turns.ts';
 import { READ_BYTES_A_TURN } from '../base/wire/read-scheduler.ts';
 import { ContentScanner } from '../mail/message/content.ts';
 import type { RawSmtpClient } from './testing/raw-smtp-client.ts';
@@ -14,21 +15,6 @@ import { ReceptionStory } from './testing/reception-story.ts';
 const CHUNK_BYTES = 64 * 1024;
 const LINE = `${'x'.repeat(998)}\r\n`;
 const ENVELOPE = ['MAIL FROM:<a@outside.test>', 'RCPT TO:<anna@example.com>', 'DATA'];
-
-/** The most that `work` was given in one turn, until the test ends. */
-function countInTurns(t: TestContext): { work: (amount: number) => void; most: () => number } {
-  let [now, most] = [0, 0];
-  let turn = setImmediate(function next() {
-    now = 0;
-    turn = setImmediate(next);
-  });
-  t.after(() => clearImmediate(turn));
-  const work = (amount: number): void => {
-    now += amount;
-    most = Math.max(most, now);
-  };
-  return { work, most: () => most };
-}
 
 async function clientsAfter(t: TestContext, count: number, commands: readonly string[]): Promise<RawSmtpClient[]> {
   const story = await new ReceptionStory('smtp').start();

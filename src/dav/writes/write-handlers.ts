@@ -44,6 +44,8 @@ export const writeHandlers = {
         return resultOf(present(index.get(name), 'It was just written'), request.text, true);
       }
       const plain = object ? undefined : newObject(collection, text);
+      // Parsing the largest object takes as long as a turn may, and so does storing it.
+      await context.slice.step();
       const conflict = uidConflict(index, name, (object ?? present(plain, 'It is not scheduled')).uid);
       if (conflict !== undefined) return conflict;
       const { next, mails } = object

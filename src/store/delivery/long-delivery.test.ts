@@ -8,8 +8,10 @@ import { decodeFact, formatLevelOfKind } from '../facts.ts';
 import { DELIVERY_TURN } from '../limits.ts';
 import type { Destination } from '../mail-types.ts';
 import { Queries } from '../queries.ts';
+import { RecipientTables } from '../recipients/recipient-tables.ts';
 import { idOf, letter, mailOf, outboxOf, rulesWorld, takenOver } from '../testing/rules-world.ts';
 import { assertBodiesReadable, makeMailbox, makeWorld, rebuild, type World } from '../testing/store-world.ts';
+import { PurgedMail } from './purged-mail.ts';
 
 const GROUP = 'all@example.test';
 const OUTSIDER = 'outsider@elsewhere.test';
@@ -53,7 +55,10 @@ test('long delivery: a group of 3,000: no turn reads or fills more than a slice 
   const world = makeWorld({ packBytes: 1 << 24 });
   const members = Array.from({ length: 3_000 }, (_, number) => memberOf(number));
   for (const address of members) await makeMailbox(world.store, address);
+  const lookups = t.mock.method(RecipientTables.prototype, 'recipientsOf').mock;
   await world.store.recipients.createGroup({ address: GROUP, displayName: '' }, members);
+  assert.ok(lookups.callCount() < 10, 'the checks for loops and size skip plain members');
+  lookups.restore();
   const reads = (['mailboxById', 'folderByName'] as const).map((name) => t.mock.method(Queries.prototype, name).mock);
   let mostReads = 0;
   const endTurn = (): void => {
@@ -135,6 +140,13 @@ for (const [name, change] of Object.entries(CHANGES))
       assert.equal(destinations.filter(({ address }) => address === memberOf(0)).length, 1, `in turn ${at}`);
     }
   });
+
+test('long delivery: Search-Mailbox deletes the message after the first slice: no later member gets it', async (t) => {
+  const world = await groupWorld(t);
+  t.mock.method(PurgedMail.prototype, 'isPurgedIn', () => countsOf(world)[0] === 1);
+  await world.store.deliver(MAIL);
+  assert.deepEqual(countsOf(world), [1, 1, 0, 0, 0, 0, 0, 0, 0]);
+});
 
 test('long delivery: the log refuses a later slice: the outcome is unknown, and the retry completes it', async (t) => {
   const world = await groupWorld(t);

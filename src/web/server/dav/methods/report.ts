@@ -22,7 +22,7 @@ export async function report(exchange: Exchange): Promise<DavResponse> {
   if (name === 'C:free-busy-query')
     return await (await import('../reports/free-busy.ts')).freeBusyReport(exchange, request);
   if (scope.type === 'collection' || scope.type === 'object') {
-    if (name.endsWith('-multiget')) return multigetReport(exchange, scope, request);
+    if (name.endsWith('-multiget')) return await multigetReport(exchange, scope, request);
     if (name.endsWith('-query')) return await queryReport(exchange, scope, request);
     if (name === 'D:sync-collection' && scope.type === 'collection') return await syncReport(exchange, scope, request);
   }

@@ -1,4 +1,6 @@
 /** The query and multiget reports (RFC 4791 7.8 and 7.9, RFC 6352 8.6 and 8.7). */
+import { setImmediate as yieldTurn } from 'node:timers/promises';
+import { mapInTurns } from '../../../../base/async/turns.ts';
 import { isProblem } from '../../../../base/problem.ts';
 import type { ListedObject } from '../../../../dav/protocol.ts';
 import { type DavResponse, depthOf, type Exchange } from '../exchange.ts';
@@ -48,13 +50,13 @@ export async function* matchingObjects(
   }
 }
 
-export function multigetReport(exchange: Exchange, scope: Scope, request: XmlElement): DavResponse {
+export async function multigetReport(exchange: Exchange, scope: Scope, request: XmlElement): Promise<DavResponse> {
   const parent = scope.type === 'object' ? scope.parent : scope;
   const [reading, selection] = [readingOf(exchange, request), selectionOf(exchange, request)];
   const hrefs = new Set(childrenOf(request, 'D:href').map((href) => textOf(href).trim()));
   if (hrefs.size === 0) throw badRequest('it names no href');
   const spelled = parsePath(parent.href);
-  const wanted = [...hrefs].map((href) => {
+  const wanted = await mapInTurns([...hrefs], limits.objectsPerStep, yieldTurn, (href) => {
     const path = pathOf(/^(\/|https?:)/i.test(href) ? href : parent.href + href);
     const isMember = path?.area === spelled.area && path?.member === spelled.member;
     const isOwner = path?.owner === spelled.owner || path?.owner === exchange.path.owner;

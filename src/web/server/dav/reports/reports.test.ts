@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { temporaryProblem } from '../../../../base/problem.ts';
 import { SeededRandom } from '../../../../base/random.ts';
+import { countInTurns } from '../../../../base/testing/count-in-turns.ts';
 import { sampled } from '../../../../base/testing/sample.ts';
 import { davLimits } from '../../../../dav/limits.ts';
 import { cardText, eventText } from '../../../../dav/testing/dav-world.ts';
@@ -60,6 +61,18 @@ test('DAV reports: queries and multiget: find by time and text, and return the t
   const cards = (more: string) => xml('REPORT', book, 'CARD:addressbook-query', byName('ada') + more);
   assert.deepEqual(namesIn(await cards(prop('CARD:address-data'))), ['Ada', 'Adam']);
   assert.deepEqual(namesIn(await cards(atMost(1).replaceAll(/D:(?=limit|nresults)/g, 'CARD:'))), ['Ada', '507']);
+});
+
+test('DAV reports: a multiget of 3,000 hrefs: no turn parses more than a step of them', async (t) => {
+  const { calendar, xml } = (await serveDav(t)).anna;
+  const hrefs = Array.from({ length: 3_000 }, (_, number) => `<D:href>${calendar}event%40${number}</D:href>`);
+  const [{ work, most }, decode] = [countInTurns(t), decodeURIComponent];
+  t.mock.method(globalThis, 'decodeURIComponent', (text: string) => {
+    if (text.startsWith('event%40')) work(1);
+    return decode(text);
+  });
+  assert.equal(namesIn(await xml('REPORT', calendar, 'C:calendar-multiget', ETAG + hrefs.join(''))).length, 3_000);
+  assert.equal(most(), davHttpLimits.objectsPerStep);
 });
 
 test('DAV reports: a vCard 4.0: is converted for a client that reads only 3.0, and for no other', async (t) => {
