@@ -1,5 +1,5 @@
 /**
- * What bench/disturbances.ts does to a hub, at a small size, with work counted in place of time: scanned bytes and
+ * What bench/disturbances/ does to a hub, at a small size, with work counted in place of time: scanned bytes and
  * commands. A turn is one of Node's event loop.
  */
 import assert from 'node:assert/strict';

@@ -1,5 +1,5 @@
 /**
- * What bench/disturbances.ts does to a copy, at a small size, with work counted in place of time: a mebibyte that is
+ * What bench/disturbances/ does to a copy, at a small size, with work counted in place of time: a mebibyte that is
  * read, written or sent is a millisecond, and so are fifty answers. A turn is one of Node's.
  */
 
