@@ -1,4 +1,4 @@
-/** Expands groups and forwardings. The expansion takes a step for each recipient, and the state may change in between. */
+/** Expands groups and forwardings, in a step for each recipient. The state may change between two steps. */
 import { runToEnd, type Steps } from '../../base/async/turns.ts';
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { MAX_FALLBACK_RECIPIENTS } from '../../mail/transit/outgoing/fallbacks.ts';
