@@ -309,6 +309,14 @@ test('health: in order: every check passes', async () => {
   );
 });
 
+test('health: a background job of the active copy fails: one check names it', async () => {
+  const cluster = new FakeCluster();
+  cluster.changeView('mbx01-node1', { jobFailures: ['erasure: a bug'] });
+  const failed = await failedChecks(cluster);
+  assert.deepEqual(Object.keys(failed), ['BackgroundJobs']);
+  assert.match(String(failed['BackgroundJobs']), /erasure: a bug/);
+});
+
 test('health: the passive host is down: the checks that are about it fail, the service is not in question', async () => {
   const cluster = new FakeCluster();
   cluster.silentHosts.add('mbx01-node2');

@@ -49,6 +49,8 @@ export interface CopyView {
   readonly witnessFault?: string;
   /** With `witnessFault`: when it tries the keeper again, on its wall clock. */
   readonly witnessAttemptMs?: number;
+  /** The background jobs that fail, each with its error. Absent: none. */
+  readonly jobFailures?: readonly string[];
   /** Set by the host while the copy makes no progress; other fields may be stale. `isHung`: it counts as failed. */
   readonly stall?: { readonly reason: string; readonly isHung: boolean };
   /** The hosts whose front ends are connected to it. Absent: not reported. */

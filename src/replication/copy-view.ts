@@ -13,6 +13,7 @@ export interface CopySituation {
   /** Why the copy cannot be opened. */
   readonly failure: string | null;
   readonly witness?: { readonly fault: string | undefined; readonly nextAttemptMs: number | undefined } | undefined;
+  readonly jobFailures: readonly string[];
   readonly isSuspended: boolean;
   readonly isSeeding: boolean;
   readonly isDatabaseDamaged: boolean;
@@ -27,7 +28,7 @@ export function viewOf(situation: CopySituation): CopyView {
   const progress = follower?.progress ?? null;
   const isPassive = state === 'passive';
   const { generation, epochSeen, endLsn, durableLsn } = files;
-  const { autoReseed, witness } = situation;
+  const { autoReseed, witness, jobFailures } = situation;
   const followerFailure = autoReseed === undefined ? (follower?.failure ?? null) : autoReseed.failure;
   const failedMessage = failure ?? applyFailure ?? (isPassive ? (files.epochs.failure ?? followerFailure) : null);
   const hold = isPassive ? (situation.follower?.hold ?? null) : null;
@@ -43,6 +44,7 @@ export function viewOf(situation: CopySituation): CopyView {
     ...(history.fork && { fork: history.fork }),
     ...(witness?.fault !== undefined && { witnessFault: witness.fault }),
     ...(witness?.nextAttemptMs !== undefined && { witnessAttemptMs: witness.nextAttemptMs }),
+    ...(jobFailures.length > 0 && { jobFailures }),
     generation,
     copyQueueLength: isPassive && progress !== null ? Math.max(0, progress.generation - generation) : 0,
     replayQueueLength: isPassive ? Math.max(0, generation - files.appliedGeneration) : 0,

@@ -219,6 +219,7 @@ export class Copy implements CopyControl {
       follower: this.#follower,
       failure: this.#failure,
       witness: this.#active?.witness,
+      jobFailures: this.background.failures,
       isSuspended: this.isSuspended,
       isSeeding: this.#isSeeding,
       isDatabaseDamaged: this.#selfRepair.databaseDamage !== undefined,

@@ -208,6 +208,11 @@ const advice: Readonly<Record<string, Advice>> = {
     next: 'Follow the error message, or make the file match what Get-AcceptedDomain, Get-ClusterNetwork and the others show.',
     page: 'docs/reference/settings.md',
   },
+  BackgroundJobs: {
+    title: 'A background job of a storage group fails',
+    next: 'Mail is served, but that work waits. Test-StorageGroupCopy looks for damage. If it finds none, report the error.',
+    page: 'docs/operations/health-checks.md',
+  },
   HostLog: failures('The log of a host cannot be written', 'hung', 'Check its disk. Mail is not affected.'),
   HostOverload: failures(
     'A host is overloaded',

@@ -96,12 +96,16 @@ function faults(acceptors: readonly AcceptorReport[]): string {
 export function serverChecks(facts: ServiceFacts, conditions: readonly HostCondition[]): readonly CheckResult[] {
   return Object.keys(facts.document.clusteredMailboxServers).flatMap((server) => {
     const groups = storageGroupsOf(facts.document).filter((group) => group.server === server);
+    const jobs = each(groups, ({ name, record }) =>
+      joined(viewOf(facts, name, record.active ?? '')?.jobFailures ?? []),
+    );
     return [
       { server, check: 'CmsGroup', error: serverFault(facts, server) },
       { server, check: 'DBMountedFailover', ...each(groups, (group) => mountFault(facts, group)) },
       { server, check: 'DatabaseRedundancy', ...each(groups, (group) => redundancyFault(facts, group, conditions)) },
       { server, check: 'HistoryVerified', ...each(groups, unverifiedFault) },
       { server, check: 'HistoryFork', ...each(groups, ({ record }) => joined(openForks(record).map(describeFork))) },
+      ...(jobs.error === undefined ? [] : [{ server, check: 'BackgroundJobs', ...jobs }]),
     ];
   });
 }

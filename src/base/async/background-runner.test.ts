@@ -124,6 +124,23 @@ test('background runner: jobs fail or hang: the others finish, and only a lastin
   await clock.advance(limits.retryAfterErrorMs + limits.retryMs / 2);
   assert.deepEqual([job.steps, runs], [100, { busy: 61, broken: 2, hung: 1 }]);
   assert.deepEqual(errors, Array(2).fill({ job: 'broken', error: 'a bug' }));
+  assert.deepEqual(runner.failures, ['broken: a bug']);
+  runner.stopJobs();
+  assert.deepEqual(runner.failures, []);
+});
+
+test('background runner: a failed job succeeds: it is no longer reported', async () => {
+  const { clock, runner } = start();
+  let runs = 0;
+  runner.add({
+    name: 'expiry',
+    dueMs: () => (runs < 2 ? 0 : Infinity),
+    run: async () => assert.ok(runs++ > 0, 'a bug'),
+  });
+  await clock.advance(limits.retryMs);
+  assert.deepEqual(runner.failures, ['expiry: a bug']);
+  await clock.advance(limits.retryAfterErrorMs);
+  assert.deepEqual(runner.failures, []);
 });
 
 test('background runner: the jobs are stopped: none takes another step, and later ones run', async () => {

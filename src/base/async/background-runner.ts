@@ -49,6 +49,7 @@ export class BackgroundRunner {
   readonly #options: RunnerOptions;
   /** For each job, the earliest time of its next run. Infinity while it is running. */
   readonly #jobs = new Map<BackgroundJob, number>();
+  readonly #failures = new Map<BackgroundJob, string>();
   readonly #waiting: { readonly priority: Priority; readonly resume: () => void }[] = [];
   #slice = { endMs: 0, stepsLeft: 0 };
   #owner: Pacer | undefined;
@@ -56,6 +57,11 @@ export class BackgroundRunner {
 
   constructor(options: RunnerOptions) {
     this.#options = options;
+  }
+
+  /** The lasting errors of the jobs that have not succeeded since, for the health check. */
+  get failures(): readonly string[] {
+    return [...this.#failures].map(([{ name }, error]) => `${name}: ${error}`);
   }
 
   add(...jobs: readonly BackgroundJob[]): void {
@@ -80,6 +86,7 @@ export class BackgroundRunner {
   /** Removes all jobs. The next step of a running one throws Problem('NotActive'). */
   stopJobs(): void {
     this.#jobs.clear();
+    this.#failures.clear();
     this.#cancelTimer?.();
   }
 
@@ -106,11 +113,13 @@ export class BackgroundRunner {
     try {
       await pacer.step();
       await job.run(pacer);
+      this.#failures.delete(job);
     } catch (error) {
       const isTemporary = isProblem(error) && error.temporary;
       delayMs = isTemporary ? backgroundLimits.retryMs : backgroundLimits.retryAfterErrorMs;
       if (!isTemporary && this.#jobs.has(job)) {
         logger.error({ job: job.name, error: messageOf(error) }, 'a background job failed, and is retried');
+        this.#failures.set(job, messageOf(error));
         onJobError?.(error);
       }
     }
