@@ -42,6 +42,7 @@ test('machines: a node cannot hold the floating address: no command approves tha
     '-Confirm:false',
   );
   await machines.untilServed((active) => active === other);
+  await assert.rejects(machines.cmdlet('Remove-ClusterNode', holder, '-Force'), why);
   assert.equal((await machines.status()).holder, holder);
   assert.deepEqual(
     machines.takings(holder).filter(({ atMs }) => atMs >= sinceMs),

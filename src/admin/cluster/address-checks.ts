@@ -4,7 +4,11 @@ import type { RequestOf } from '../../base/wire/method.ts';
 import { type AddressOwner, addressOwners } from '../../cluster/addresses/address-owners.ts';
 import { bareAddress, findRepeated, parseFloatingAddress } from '../../cluster/addresses/floating-address.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
-import type { AddressObstacles } from '../../cluster/addresses/stranded-addresses.ts';
+import {
+  type AddressObstacles,
+  type StrandedAddresses,
+  strandedAddresses,
+} from '../../cluster/addresses/stranded-addresses.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
 import type { AdminContext, HostReport } from '../context.ts';
 import { hostMethods } from '../host-methods.ts';
@@ -74,6 +78,10 @@ async function mustFit(context: AdminContext, host: string, request: AddressRequ
     if (!isProblem(error) || !error.temporary) throw error;
     context.reportProgress(`${host} does not answer, so it is unknown whether it can hold the address`);
   }
+}
+
+export async function askStrandedAddresses(context: AdminContext, facts: ClusterFacts): Promise<StrandedAddresses[]> {
+  return strandedAddresses(facts.document, await askAddressObstacles(context, facts));
 }
 
 /** Asks the nodes whether they could hold the present addresses. One that does not answer has no known obstacle. */

@@ -11,7 +11,7 @@ import { evictNode } from '../../cluster/register/configuration/configuration-ch
 import type { AcceptorPlace } from '../../cluster/register/document-records.ts';
 import { isOnOneMachine, isVacant } from '../../cluster/register/failover/witness-log.ts';
 import { votesOfNodes, type Witness } from '../../cluster/votes/acceptor-places.ts';
-import { type ClusterFacts, gatherFacts, isServing } from '../cluster-facts.ts';
+import { type ClusterFacts, gatherFacts, isServing, reachableHosts } from '../cluster-facts.ts';
 import {
   changeAll,
   changeVotes,
@@ -27,6 +27,7 @@ import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { replacementLines } from '../placement/place-copies.ts';
 import { possibleKeepers, protectionOf } from '../protection/protection.ts';
 import { ADD_KEEPER, mustNotNeedHolder, mustNotNeedLog, unprotectedWarning } from '../protection/witness-log-guards.ts';
+import { askStrandedAddresses } from './address-checks.ts';
 import { nodesOf, WITNESS_MISSING } from './quorum.ts';
 import type { WitnessParameters } from './quorum-parameters.ts';
 
@@ -52,6 +53,7 @@ export async function planEviction(
   await mustLeaveFrontEnds(context, host);
   const facts = await gatherFacts(context);
   const servingEpochs = mustBeDispensable(facts, host);
+  await mustLeaveAddresses(context, facts, host);
   const withKeeper = storageGroupsOf(facts.document)
     .filter(({ record }) => possibleKeepers(facts, record).some((keeper) => keeper !== host))
     .map(({ name }) => name);
@@ -151,6 +153,13 @@ async function mustLeaveFrontEnds(context: AdminContext, host: string): Promise<
     'MailWaits',
     `Cannot evict ${host}: it has queued mail. Wait until Get-Queue shows none there, or stop the host: another hub then delivers the mail of which it has a copy.`,
   );
+}
+
+/** A host that is down serves no address, so nothing is lost by its eviction. Problem('LastAddressHolder') */
+async function mustLeaveAddresses(context: AdminContext, facts: ClusterFacts, host: string): Promise<void> {
+  if (!reachableHosts(facts).has(host)) return;
+  const stranded = (await askStrandedAddresses(context, facts)).find(({ holder }) => holder === host);
+  if (stranded !== undefined) throw new Problem('LastAddressHolder', `Cannot evict ${host}: ${stranded.text}.`);
 }
 
 /**

@@ -6,11 +6,10 @@ import { SECOND_MS } from '../../base/units.ts';
 import { type AddressOwner, addressOwners } from '../../cluster/addresses/address-owners.ts';
 import { countHeld, sharesOf } from '../../cluster/addresses/address-shares.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
-import { strandedAddresses } from '../../cluster/addresses/stranded-addresses.ts';
 import { isInMaintenance } from '../../cluster/register/configuration/node-maintenance.ts';
 import { member } from '../../cluster/register/register-document.ts';
 import type { CheckResult } from '../check-result.ts';
-import { askAddressObstacles } from '../cluster/address-checks.ts';
+import { askStrandedAddresses } from '../cluster/address-checks.ts';
 import { type ClusterFacts, reachableHosts } from '../cluster-facts.ts';
 import type { AdminContext, HostCondition } from '../context.ts';
 import { joined } from './replication-checks.ts';
@@ -25,7 +24,7 @@ export async function floatingAddressChecks(
 ): Promise<readonly CheckResult[]> {
   const owners = addressOwners(facts.document).filter(([, { addresses = [] }]) => addresses.length > 0);
   if (owners.length === 0) return [];
-  const stranded = strandedAddresses(facts.document, await askAddressObstacles(context, facts));
+  const stranded = await askStrandedAddresses(context, facts);
   const ofSpread = owners
     .filter(([, { shares }]) => shares !== undefined)
     .flatMap(([name, owner]) => [...holderFaults(facts, owner), ...balanceFaults(facts, conditions, name, owner)]);

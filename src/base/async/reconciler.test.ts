@@ -57,7 +57,10 @@ test('reconciler: the work fails: the pauses grow until the next change, and onl
     const { poll, errors } = start(run);
     assert.deepEqual(await poll('a', 15), [2, 3, 5, 9, 13]);
     assert.deepEqual(await poll('b', 6), [2, 3, 5]);
-    assert.deepEqual(errors, new Array(logged).fill('work: internal error'));
+    assert.deepEqual(
+      errors,
+      Array.from({ length: logged }, () => 'work: internal error'),
+    );
   }
 });
 

@@ -1,4 +1,4 @@
-/** Finds the floating addresses that would be lost with their holder, because no other node can take them over. */
+/** Finds the floating addresses that no node can hold, apart from their present holder. */
 import type { RegisterDocument } from '../register/register-document.ts';
 import { addressOwners } from './address-owners.ts';
 import { sharesOf } from './address-shares.ts';
@@ -8,7 +8,7 @@ export type AddressObstacles = (owner: string, host: string) => string | undefin
 
 export interface StrandedAddresses {
   readonly owner: string;
-  readonly holder: string;
+  readonly holder: string | undefined;
   readonly text: string;
 }
 
@@ -19,9 +19,11 @@ export function strandedAddresses(document: RegisterDocument, obstacleOf: Addres
       const obstacles = record.redundantMachines
         .filter((host) => host !== holder)
         .map((host) => obstacleOf(owner, host));
-      if (holder === undefined || obstacles.length === 0 || obstacles.includes(undefined)) return [];
-      const text = `no other node can take over ${addresses.join(', ')} from ${holder} (${obstacles.join('; ')})`;
-      return { owner, holder, text };
+      if (obstacles.length === 0 || obstacles.includes(undefined)) return [];
+      const list = addresses.join(', ');
+      const state =
+        holder === undefined ? `no node can hold ${list}` : `no other node can take over ${list} from ${holder}`;
+      return { owner, holder, text: `${state} (${obstacles.join('; ')})` };
     }),
   );
 }

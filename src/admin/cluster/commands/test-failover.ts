@@ -3,7 +3,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
 import { isProblem, messageOf, Problem } from '../../../base/problem.ts';
-import { strandedAddresses } from '../../../cluster/addresses/stranded-addresses.ts';
 import { hostOf } from '../../../cluster/copy-name.ts';
 import { isInMaintenance } from '../../../cluster/register/configuration/node-maintenance.ts';
 import type { FailoverTest, FailoverTestEvent } from '../../../cluster/register/document-records.ts';
@@ -21,7 +20,7 @@ import { applyChange } from '../../recipients/change-mailbox.ts';
 import { mailboxesAmong } from '../../recipients/mailbox-lists.ts';
 import { createMailbox } from '../../recipients/mailboxes.ts';
 import { storageMethods } from '../../storage-methods.ts';
-import { askAddressObstacles } from '../address-checks.ts';
+import { askStrandedAddresses } from '../address-checks.ts';
 import { failoverTestColumns, failoverTestRow } from '../failover-tests.ts';
 import { checkMove, handOff } from '../move-server.ts';
 
@@ -116,7 +115,7 @@ function cannot(server: string, active: string, wanted: string | undefined): Pro
 
 /** The test clients use a host's own address, so they would not notice a floating one that cannot move. */
 async function mustKeepAddresses(context: AdminContext, facts: ClusterFacts, server: string): Promise<void> {
-  const all = strandedAddresses(facts.document, await askAddressObstacles(context, facts));
+  const all = await askStrandedAddresses(context, facts);
   const stranded = all.find(({ owner }) => owner === server);
   if (stranded === undefined) return;
   const state = `users would lose their mail service, because ${stranded.text}`;
