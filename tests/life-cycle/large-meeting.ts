@@ -6,6 +6,7 @@ import { ANNA, imipMail, meetingText, ROOM, startMeetings } from './start-meetin
 import { FRIEND, STORAGE_GROUPS } from './world/names.ts';
 
 const TEAM = 'team@a.test';
+const MAX_ROUNDS = 15;
 const FIRST_MS = Date.UTC(2027, 0, 4, 9);
 const stamp = (ms: number): string => new Date(ms).toISOString().replace(/[-:]|\.\d+/g, '');
 
@@ -20,12 +21,11 @@ function seriesText(uid: string, organiser: string, attendees: readonly string[]
   return textAt(FIRST_MS, `RRULE:FREQ=DAILY;COUNT=${moved + 100}`).replace('END:VCALENDAR', `${overrides.join('')}$&`);
 }
 
-/** Half of the staff is in the organiser's storage group. Each phase checks its result in the last one's calendar. */
-export async function startLargeMeeting(t: TestContext, size: number, moved: number, dropped = 2) {
+/** Half of the staff is in the organiser's storage group. */
+async function startStaff(t: TestContext, size: number) {
   const started = await startMeetings(t);
-  const { world, run, put, edit, remove, targetOf, textOf, answersOf } = started;
+  const { world, run } = started;
   const staff = Array.from({ length: size }, (_, at) => `staff${at}@a.test`);
-  const last = staff.at(-1) ?? '';
   for (const [at, Identity] of staff.entries())
     await run('New-Mailbox', { Identity, Password: 'password-1', StorageGroup: STORAGE_GROUPS[at % 2] });
   await run('New-DistributionGroup', { Identity: TEAM, Members: staff, StorageGroup: STORAGE_GROUPS[0] });
@@ -34,9 +34,19 @@ export async function startLargeMeeting(t: TestContext, size: number, moved: num
       world.groups.some(
         ({ store }) => store.meetingChecks.open.size + store.pendingMessages.mailboxesWithAny().length > 0,
       );
-    do await world.deliverWaitingMail();
-    while (isBusy());
+    for (let round = 0; round === 0 || isBusy(); round++) {
+      assert.ok(round < MAX_ROUNDS, 'The work ends');
+      await world.deliverWaitingMail();
+    }
   };
+  return { ...started, staff, settle };
+}
+
+/** Each phase checks its result. `dropped`: the dates that the organiser cancels. */
+export async function startLargeMeeting(t: TestContext, size: number, moved: number, dropped = 2) {
+  const started = await startStaff(t, size);
+  const { world, run, put, edit, remove, targetOf, textOf, answersOf, staff, settle } = started;
+  const last = staff.at(-1) ?? '';
   const accepted = async (owner: string, uid: string) =>
     (await answersOf(owner, uid))[0]?.match(/staff\d+ ACCEPTED/g)?.length ?? 0;
   const answerAll = async (uid: string): Promise<void> => {
@@ -91,5 +101,5 @@ export async function startLargeMeeting(t: TestContext, size: number, moved: num
       await expect(Promise.resolve(), 'o', /staff0@/);
     },
   };
-  return { ...started, staff, phases, settle, answerAll };
+  return { ...started, phases };
 }

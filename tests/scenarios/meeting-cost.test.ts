@@ -69,7 +69,7 @@ test('meeting cost: a small meeting gets an answer each second: every copy gets 
 
 for (const isLocked of [false, true])
   test(`meeting cost: a move that ${isLocked ? 'checks apply' : 'mail applies'}: it waits for the background runner`, async (t) => {
-    const { world, run, staff, phases, edit, textOf } = await startLargeMeeting(t, 12, 0);
+    const { world, run, staff, phases, edit, textOf } = await startLargeMeeting(t, 16, 0);
     await phases['invite']?.();
     await run('Set-Mailbox', { Identity: ANNA, AccountDisabled: isLocked });
     const moved = async () => {
