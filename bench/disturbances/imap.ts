@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { sessionLimits } from '../../src/access/limits.ts';
 import { MAX_KEYWORD_BYTES, MAX_KEYWORDS, MAX_SEQUENCE_RANGES } from '../../src/mail/limits.ts';
 import { LineSocket } from '../../tests/support/line-socket.ts';
+import { QuickImap } from '../quick-imap.ts';
 import { manyFolders, manyMessages } from './mailboxes.ts';
 import {
   LARGEST_BYTES,
@@ -43,7 +44,7 @@ export const imapAndPop: Disturbances = {
   'FETCH of 250 choices of header fields': ask(() => mailWithParts(250), `FETCH * (${headers})`),
   'FETCH of 4,000 items of 10,000 parts': ask(mailWithParts, `FETCH * (${parts})`),
   'FETCH of the structure of 10,000 parts': ask(mailWithParts, 'FETCH * BODYSTRUCTURE'),
-  'FETCH of an envelope with 20,000 addresses': ask(mailWithAddresses, 'FETCH * ENVELOPE'),
+  'FETCH of an envelope with 20,000 addresses': fetchesEnvelope,
   'FETCH of some of 99,000 header fields': ask(mailWithFields, 'FETCH * (BODY.PEEK[HEADER.FIELDS (Subject)])'),
   'SEARCH for 75 words in a mail of 1 MB': ask(() => mailOf(1_000_000), `SEARCH * ${words}`),
   'SEARCH in a mail of 45 MB with umlauts': ask(mailWithUmlauts, 'SEARCH * BODY "keiner sieht, es"'),
@@ -73,6 +74,16 @@ export const imapAndPop: Disturbances = {
 /** Uploads `count` messages in one APPEND. */
 function uploads(text: () => string, count = 1): Disturbance {
   return (place, begin) => imap(place, [], begin, [`APPEND INBOX${literal(text()).repeat(count)}`]);
+}
+
+/** Its line is too long for the other clients. */
+async function fetchesEnvelope(place: Place, begin: () => void): Promise<void> {
+  const client = await QuickImap.open({ ...place, port: place.ports['imap'] ?? 0 });
+  await client.append('INBOX', [Buffer.from(mailWithAddresses())]);
+  await client.run('SELECT INBOX');
+  begin();
+  await client.run('FETCH * ENVELOPE');
+  client.close();
 }
 
 function inInbox(...commands: string[]): Disturbance {

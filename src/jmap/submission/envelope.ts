@@ -1,5 +1,6 @@
 /** Validates the envelope of a new submission (RFC 8621 7), with the release time of FUTURERELEASE (RFC 4865). */
 import * as v from 'valibot';
+import type { Steps } from '../../base/async/turns.ts';
 import { text } from '../../base/wire/schemas.ts';
 import { canonicalAddress, formatAddress, parseAddress } from '../../mail/address.ts';
 import { readWholeEnvelope } from '../../mail/message/header/envelope.ts';
@@ -31,12 +32,12 @@ function anyCaseObject<E extends v.ObjectEntries>(entries: E) {
 }
 
 /** For a submission without an envelope. `isAllowed` tells whether the identity covers an address. */
-export function envelopeOfHeader(
+export function* envelopeOfHeader(
   header: Buffer,
   identityEmail: string,
   isAllowed: (email: string) => boolean,
-): Envelope {
-  const { sender, to, cc, bcc } = readWholeEnvelope(header);
+): Steps<Envelope> {
+  const { sender, to, cc, bcc } = yield* readWholeEnvelope(header);
   const emailsOf = (list: typeof to): string[] =>
     list.flatMap(({ mailbox, host }) => {
       if (host === null || mailbox === null) return [];

@@ -101,7 +101,9 @@ async function newSubmission(
     return start.subarray(0, findHeaderEnd(start));
   };
   const isAllowed = (address: string): boolean => covers(identity.email, address);
-  const envelope = checkEnvelope(given.envelope ?? envelopeOfHeader(readHeader(), identity.email, isAllowed), nowMs);
+  const wanted =
+    given.envelope ?? (await context.account.slice.through(envelopeOfHeader(readHeader(), identity.email, isAllowed)));
+  const envelope = checkEnvelope(wanted, nowMs);
   // A message that is not held is due at time 0, so that a slower clock after a failover cannot delay it.
   const progress =
     envelope.sendAtMs > nowMs

@@ -3,6 +3,8 @@ import { mock, test } from 'node:test';
 import fc from 'fast-check';
 import { parseMessage } from '../../../mail/message/mime.ts';
 import { encodeStructure } from '../../../mail/message/structure/structure-codec.ts';
+import { SessionScheduler } from '../../../mailbox/account/session-scheduler.ts';
+import { TimeSlice } from '../../../mailbox/account/time-slice.ts';
 import { UNCOMPRESSED } from '../../../store/testing/mount-store.ts';
 import { sessionLimits } from '../../limits.ts';
 import { Client, type ImapWorld, literal, makeWorld, storeInInbox } from '../testing/imap-world.ts';
@@ -79,6 +81,16 @@ test('fetch: an envelope of any length: nobody and nothing is left out', async (
     assert.ok(response.includes(subject), item);
     assert.match(response, /\(NIL NIL "all" NIL\)[\s\S]*"guest1499" "party.test"\)\(NIL NIL NIL NIL\)\)/, item);
   }
+});
+
+test('fetch: an envelope with long lists: the session may yield between any two of them', async (t) => {
+  const people = Array.from({ length: 1_500 }, (_, index) => `guest${index}@party.test`).join(',\r\n ');
+  const fields = ['From', 'Reply-To', 'To', 'Cc', 'Bcc'].map((name) => `${name}: ${people}\r\n`);
+  const client = await open(await makeWorld(), `${fields.join('')}\r\n`);
+  t.mock.method(TimeSlice.prototype, 'isOver', () => true);
+  const turns = t.mock.method(SessionScheduler.prototype, 'next').mock;
+  assert.equal((await client.say('a FETCH 1 ENVELOPE')).match(/"guest1499"/g)?.length, fields.length + 1);
+  assert.ok(turns.callCount() > fields.length, `${turns.callCount()} turns`);
 });
 
 test('fetch: the headers of hundreds of parts in one command: all of them, and the structure is decoded once', async () => {

@@ -81,9 +81,8 @@ export async function printMessages(
     const marksSeen = setsSeen && (row.flags & FLAG_SEEN) === 0;
     const opensGlobal = session.enabled.rev2 === true && asksParts && hasGlobalMessage(session, row);
     const isBrief = !marksSeen && !decodes && !opensGlobal && sections * row.sizeBytes <= session.limits.bodyPieceBytes;
-    const outcome = isBrief
-      ? printBrief(session, selected, row, items)
-      : await printOrSkip(session, selected, row, { items, marksSeen, opensGlobal });
+    const brief = isBrief ? printBrief(session, selected, row, items) : undefined;
+    const outcome = brief ?? (await printOrSkip(session, selected, row, { items, marksSeen, opensGlobal }));
     count[outcome]++;
     // Reading the clock costs as much as printing a line.
     const isWatched = sections > 0 || session.out.isLarge || ++unwatched % LINES_PER_CLOCK_CHECK === 0;
@@ -132,13 +131,13 @@ const LINES_PER_CLOCK_CHECK = 32;
 
 type Outcome = 'printed' | 'gone' | 'damaged' | 'undecodable';
 
-/** The synchronous fast path, for responses about whole folders. */
+/** The synchronous fast path, for responses about whole folders. Undefined if the message needs several turns. */
 function printBrief(
   session: SessionContext,
   selected: SelectedFolder,
   row: MessageRow,
   items: readonly FetchItem[],
-): Outcome {
+): Outcome | undefined {
   const { buffer: answer } = session.out;
   const start = answer.length;
   try {
@@ -151,7 +150,9 @@ function printBrief(
       else printItem(answer, selected, message, item.kind);
     }
     answer.text(')\r\n');
-    return 'printed';
+    if (!message.lacksEnvelopes) return 'printed';
+    answer.cut(start);
+    return undefined;
   } catch (error) {
     answer.cut(start);
     return skipped(session, selected, row, { error, isUnsaid: true });
@@ -229,7 +230,14 @@ async function printMessage(
     separator = ' ';
     if (item.kind === 'section') await printSection(session, message, item);
     else if (item.kind === 'preview') await printPreview(session, message, item);
-    else printItem(session.out.buffer, selected, message, item.kind);
+    else {
+      const start = session.out.buffer.length;
+      printItem(session.out.buffer, selected, message, item.kind);
+      if (!message.lacksEnvelopes) continue;
+      session.out.buffer.cut(start);
+      await session.slice.through(message.readEnvelopes());
+      printItem(session.out.buffer, selected, message, item.kind);
+    }
   }
   if (marksSeen) {
     // A flag change is reported with its UID (RFC 7162 3.1, RFC 9051 7.5.2).
@@ -264,10 +272,10 @@ function printItem(response: ResponseBuffer, selected: SelectedFolder, message: 
       return response.number(row.sizeBytes);
     case 'envelope':
       response.text('ENVELOPE ');
-      return printEnvelope(response, message.keptStructure(), message.readHeader);
+      return printEnvelope(response, message.keptStructure(), message.wholeEnvelope);
     case 'body':
       response.text('BODY ');
-      return printBody(response, message.keptStructure(), false, message.readHeader);
+      return printBody(response, message.keptStructure(), false, message.wholeEnvelope);
     case 'bodyStructure':
       response.text('BODYSTRUCTURE ');
       return message.printBodyStructure(response);

@@ -1,15 +1,17 @@
 /** One message during a FETCH. Its structure is looked up once, however many parts are requested. */
+import type { Steps } from '../../../base/async/turns.ts';
 import { asBuffer } from '../../../base/bytes.ts';
+import { readWholeEnvelope } from '../../../mail/message/header/envelope.ts';
 import { hasGlobalPart, type MessageStructure, parseMessageInTurns } from '../../../mail/message/mime.ts';
 import type { ByteRange } from '../../../mail/message/section.ts';
-import { encodeStructure } from '../../../mail/message/structure/structure-codec.ts';
+import { encodeEnvelope, encodeStructure } from '../../../mail/message/structure/structure-codec.ts';
 import type { MailQueries } from '../../../mailbox/account/mail-queries.ts';
 import { type ObjectKey, objectIdOf } from '../../../mailbox/account/object-ids.ts';
 import type { TimeSlice } from '../../../mailbox/account/time-slice.ts';
 import type { Folder, KeptStructure, MessageRow } from '../../../store/mail-types.ts';
 import type { SessionServices } from '../session-services.ts';
 import type { ResponseBuffer } from '../wire/response-buffer.ts';
-import { printBody } from './print-structure.ts';
+import { printBody, type WholeEnvelope } from './print-structure.ts';
 import type { StructureCache } from './structure-cache.ts';
 
 const GLOBAL = Buffer.from('global');
@@ -32,6 +34,9 @@ export class FetchedMessage {
   readonly #structures: StructureCache;
   #structure: MessageStructure | undefined;
   #keptStructure: KeptStructure | undefined;
+  /** By the start of their headers. */
+  #wholeEnvelopes: Map<number, Buffer> | undefined;
+  #lackingEnvelopes: ByteRange[] | undefined;
 
   constructor({ store, structures }: Pick<SessionServices, 'store' | 'structures'>, row: MessageRow) {
     this.#store = store;
@@ -72,9 +77,30 @@ export class FetchedMessage {
     const { bodyId } = this.row;
     if (this.#structures.print(response, bodyId)) return;
     const start = response.length;
-    printBody(response, this.keptStructure(), true, this.readHeader);
+    printBody(response, this.keptStructure(), true, this.wholeEnvelope);
     // What is kept is right for both versions of IMAP.
-    if (!namesGlobal(this.keptStructure())) this.#structures.keep(bodyId, response, start);
+    if (!this.lacksEnvelopes && !namesGlobal(this.keptStructure())) this.#structures.keep(bodyId, response, start);
+  }
+
+  readonly wholeEnvelope: WholeEnvelope = (header) => {
+    const known = this.#wholeEnvelopes?.get(header.start);
+    this.#lackingEnvelopes ??= [];
+    if (known === undefined) this.#lackingEnvelopes.push(header);
+    return known;
+  };
+
+  /** An envelope was printed cut short. The item must be printed again after `readEnvelopes`. */
+  get lacksEnvelopes(): boolean {
+    return Boolean(this.#lackingEnvelopes?.length);
+  }
+
+  /** Problem('BodyDamaged') */
+  *readEnvelopes(): Steps<void> {
+    this.#wholeEnvelopes ??= new Map();
+    for (const { start, end } of this.#lackingEnvelopes?.splice(0) ?? []) {
+      this.#wholeEnvelopes.set(start, encodeEnvelope(yield* readWholeEnvelope(this.readHeader(start, end))));
+      yield;
+    }
   }
 
   /** Problem('BodyDamaged') */

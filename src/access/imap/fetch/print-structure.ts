@@ -8,43 +8,48 @@
 import { assert } from '../../../base/assert.ts';
 import { MAX_ADDRESSES, MAX_PART_DEPTH } from '../../../mail/limits.ts';
 import { rawText } from '../../../mail/message/encoding/raw-text.ts';
-import { LONG_TEXT_CHARACTERS, readWholeEnvelope } from '../../../mail/message/header/envelope.ts';
-import { encodeEnvelope } from '../../../mail/message/structure/structure-codec.ts';
+import { LONG_TEXT_CHARACTERS } from '../../../mail/message/header/envelope.ts';
+import type { ByteRange } from '../../../mail/message/section.ts';
 import { type PartPlaces, StructureCursor } from '../../../mail/message/structure/structure-cursor.ts';
 import { EMPTY_LIST, LIST, SAME_AS_FROM } from '../../../mail/message/structure/structure-words.ts';
 import type { KeptStructure } from '../../../store/mail-types.ts';
 import type { ResponseBuffer } from '../wire/response-buffer.ts';
 
-/** The message's bytes from `start` to `end`. Problem('BodyDamaged') */
-export type ReadHeader = (start: number, end: number) => Buffer;
+/** The encoded envelope of the header in this range. If undefined, the stored one is printed. */
+export type WholeEnvelope = (header: ByteRange) => Buffer | undefined;
 
-export function printEnvelope(out: ResponseBuffer, kept: KeptStructure, readHeader: ReadHeader): void {
-  new StructurePrinter(out, new StructureCursor(kept.bytes), readHeader).envelope(0, kept.addedBytes);
+export function printEnvelope(out: ResponseBuffer, kept: KeptStructure, wholeEnvelope: WholeEnvelope): void {
+  new StructurePrinter(out, new StructureCursor(kept.bytes), wholeEnvelope).envelope(0, kept.addedBytes);
   out.cut(out.length - 1);
 }
 
 /** `isExtended` = BODYSTRUCTURE, otherwise BODY. */
-export function printBody(out: ResponseBuffer, kept: KeptStructure, isExtended: boolean, readHeader: ReadHeader): void {
+export function printBody(
+  out: ResponseBuffer,
+  kept: KeptStructure,
+  isExtended: boolean,
+  wholeEnvelope: WholeEnvelope,
+): void {
   const cursor = new StructureCursor(kept.bytes);
   cursor.skipEnvelope();
-  new StructurePrinter(out, cursor, readHeader, isExtended).part(0, kept.addedBytes);
+  new StructurePrinter(out, cursor, wholeEnvelope, isExtended).part(0, kept.addedBytes);
 }
 
 /** A blank follows every value, and a list's last one gives way to its end. */
 class StructurePrinter {
   readonly #out: ResponseBuffer;
   readonly #cursor: StructureCursor;
-  readonly #readHeader: ReadHeader | undefined;
+  readonly #wholeEnvelope: WholeEnvelope | undefined;
   readonly #isExtended: boolean;
   /** Something may be missing in the envelope that is printed. */
   #isCutShort = false;
   #depth = 0;
 
-  /** Without `readHeader` every envelope is whole. */
-  constructor(out: ResponseBuffer, cursor: StructureCursor, readHeader?: ReadHeader, isExtended = false) {
+  /** Without `wholeEnvelope`, no envelope counts as cut short. */
+  constructor(out: ResponseBuffer, cursor: StructureCursor, wholeEnvelope?: WholeEnvelope, isExtended = false) {
     this.#out = out;
     this.#cursor = cursor;
-    this.#readHeader = readHeader;
+    this.#wholeEnvelope = wholeEnvelope;
     this.#isExtended = isExtended;
   }
 
@@ -63,20 +68,18 @@ class StructurePrinter {
     this.#headerText();
     this.#headerText();
     this.#cursor.offset = end;
-    if (this.#isCutShort && this.#readHeader !== undefined) {
-      this.#out.cut(begin);
-      return this.#wholeEnvelope(this.#readHeader, origin, addedBytes);
-    }
-    this.#close();
+    const whole = this.#isCutShort ? this.#wholeEnvelope?.(this.#headerRange(origin, addedBytes)) : undefined;
+    if (whole === undefined) return this.#close();
+    this.#out.cut(begin);
+    new StructurePrinter(this.#out, new StructureCursor(whole)).envelope(0, 0);
   }
 
-  #wholeEnvelope(readHeader: ReadHeader, origin: number, addedBytes: number): void {
-    const end = this.#cursor.offset;
+  #headerRange(origin: number, addedBytes: number): ByteRange {
+    const { offset } = this.#cursor;
     const start = origin + this.#cursor.varint();
-    const header = readHeader(start, start + this.#cursor.varint() + addedBytes);
-    this.#cursor.offset = end;
-    const whole = new StructureCursor(encodeEnvelope(readWholeEnvelope(header)));
-    new StructurePrinter(this.#out, whole).envelope(0, 0);
+    const end = start + this.#cursor.varint() + addedBytes;
+    this.#cursor.offset = offset;
+    return { start, end };
   }
 
   #close(end = ') '): void {

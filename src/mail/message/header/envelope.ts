@@ -1,8 +1,9 @@
 /** Reads IMAP's ENVELOPE (RFC 3501 7.4.2) from a header: addresses are parsed, text is unfolded but not decoded. */
+import type { Steps } from '../../../base/async/turns.ts';
 import { MAX_ADDRESSES, MAX_HEADER_TEXT_BYTES, MAX_WHOLE_ADDRESSES, MAX_WHOLE_TEXT_BYTES } from '../../limits.ts';
 import { type EnvelopeAddress, parseAddressList } from './address-list.ts';
 import { FieldNames } from './field-names.ts';
-import { findFields, type HeaderField, headerText } from './header.ts';
+import { findFieldsInSteps, type HeaderField, headerText } from './header.ts';
 
 export interface Envelope {
   readonly date: string | null;
@@ -21,15 +22,19 @@ export interface Envelope {
 
 /** Reads the envelope that is stored with the message, within limits that every version can read. */
 export function readEnvelope(bytes: Buffer, fields: readonly HeaderField[]): Envelope {
-  return read(bytes, fields, { addresses: MAX_ADDRESSES, textBytes: MAX_HEADER_TEXT_BYTES });
+  const builder = new EnvelopeBuilder(bytes, { addresses: MAX_ADDRESSES, textBytes: MAX_HEADER_TEXT_BYTES });
+  for (const field of fields) builder.take(field);
+  return builder.finish();
 }
 
-/** Reads the envelope from a header, with limits far beyond what real mail needs. */
-export function readWholeEnvelope(header: Buffer): Envelope {
-  return read(header, findFields(header, ENVELOPE_NAMES), {
-    addresses: MAX_WHOLE_ADDRESSES,
-    textBytes: MAX_WHOLE_TEXT_BYTES,
-  });
+/** Reads the envelope from a header, a field in each step, with limits far beyond what real mail needs. */
+export function* readWholeEnvelope(header: Buffer): Steps<Envelope> {
+  const builder = new EnvelopeBuilder(header, { addresses: MAX_WHOLE_ADDRESSES, textBytes: MAX_WHOLE_TEXT_BYTES });
+  for (const field of yield* findFieldsInSteps(header, ENVELOPE_NAMES)) {
+    builder.take(field);
+    yield;
+  }
+  return builder.finish();
 }
 
 /**
@@ -43,12 +48,6 @@ interface EnvelopeBounds {
   readonly addresses: number;
   /** The maximum per text. */
   readonly textBytes: number;
-}
-
-function read(bytes: Buffer, fields: readonly HeaderField[], bounds: EnvelopeBounds): Envelope {
-  const builder = new EnvelopeBuilder(bytes, bounds);
-  for (const field of fields) builder.take(field);
-  return builder.finish();
 }
 
 type TextName = 'date' | 'subject' | 'inReplyTo' | 'messageId';
