@@ -51,7 +51,9 @@ async function testsRules(place: Place, begin: () => void): Promise<void> {
   const mail = mailWithFields();
   begin();
   for (const [number, Name] of names.entries()) {
-    const HeaderMatchesPatterns = times(ruleLimits.values, (value) => `${number}.*${value}#`.padEnd(9, '#'));
+    const HeaderMatchesPatterns = times(ruleLimits.values, (value) =>
+      `${number}.*${value}#`.padEnd(value < 20 ? 8 : 9, '#'),
+    );
     await run(place, 'New-TransportRule', {
       Name,
       HeaderMatchesMessageHeader: 'X-Field',

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { advance, runToEnd } from '../base/async/turns.ts';
 import { parseCalendarObject } from './calendar-object.ts';
 import { busyPeriods, mergePeriods, parseFreeBusyRequest, printFreeBusy } from './free-busy.ts';
 import { maskPrivate } from './privacy.ts';
@@ -44,7 +45,7 @@ test('free/busy: periods that overlap or touch: merged, and the stronger type st
 
 test('free/busy: a printed VFREEBUSY: has its periods and reads back as a request', () => {
   const header = { nowMs: 0, method: 'REQUEST', uid: 'u', organiser: 'me@a.test', attendee: 'mailto:you@a.test' };
-  const text = printFreeBusy([{ ...DAY, type: 'BUSY' }], DAY, header);
+  const text = runToEnd(printFreeBusy([{ ...DAY, type: 'BUSY' }], DAY, header));
   assert.match(text, /\r\nFREEBUSY;FBTYPE=BUSY:20270104T000000Z\/20270105T000000Z\r\n/);
   assert.deepEqual(parseFreeBusyRequest(text), { uid: 'u', organiser: ME, attendees: [header.attendee], range: DAY });
   const broken = ['METHOD', 'DTEND', 'ATTENDEE'].map((name) => text.replace(name, 'X-GONE'));
@@ -69,4 +70,10 @@ test('privacy: text in every place of a private series: only its times remain', 
   assert.equal(masked.match(/SUMMARY:Private/g)?.length, 2);
   const week = between('2027-01-01', '2027-01-08');
   assert.deepEqual(busyPeriods(parseCalendarObject(masked), week), busyPeriods(object, week));
+});
+
+test('free/busy: 5,000 periods: they are printed in steps', () => {
+  const steps = printFreeBusy(Array(5_000).fill({ ...DAY, type: 'BUSY' }), DAY, { nowMs: 0, uid: 'a' });
+  assert.equal(advance(steps, 10).done, false);
+  assert.equal(runToEnd(steps).match(/^FREEBUSY;/gm)?.length, 5_000);
 });

@@ -1,8 +1,10 @@
 /** Busy time (RFC 4791 7.10), and the VFREEBUSY requests and responses that carry it (RFC 6638 5). */
+
 import ICAL from 'ical.js';
+import { type Steps, stepThrough } from '../base/async/turns.ts';
 import { unlessTooMany } from './budget.ts';
 import type { CalendarObject } from './calendar-object.ts';
-import { CALENDAR_HEADER, parseJcal, printJcal } from './content-lines.ts';
+import { CALENDAR_HEADER, parseJcal, printProperties, wrap } from './content-lines.ts';
 import type { TimeRange } from './filter-schema.ts';
 import { type Jcal, type JcalProperty, jcalOf, keywordOf, parameterOf, propertiesOf, refusal, textOf } from './jcal.ts';
 import { calendarLimits } from './limits.ts';
@@ -102,27 +104,31 @@ interface FreeBusyHeader {
   readonly attendee?: string | undefined;
 }
 
-export function printFreeBusy(periods: readonly BusyPeriod[], range: TimeRange, header: FreeBusyHeader): string {
+export function* printFreeBusy(
+  periods: readonly BusyPeriod[],
+  range: TimeRange,
+  header: FreeBusyHeader,
+): Steps<string> {
   const text = (name: string, value?: string): JcalProperty[] => (value ? [[name, {}, 'text', value]] : []);
   const address = (name: string, value?: string): JcalProperty[] =>
     value ? [[name, {}, 'cal-address', /^(\w+:|\/)/.test(value) ? value : `mailto:${value}`]] : [];
-  const busy = periods.map(({ startMs, endMs, type }): JcalProperty => {
+  const busy = ({ startMs, endMs, type }: BusyPeriod): JcalProperty => {
     return ['freebusy', { fbtype: type }, 'period', [`${printWall(startMs)}Z`, `${printWall(endMs)}Z`]];
-  });
-  const properties = [
+  };
+  let lines = printProperties([
     ...text('uid', header.uid),
     utcProperty('dtstamp', header.nowMs),
     utcProperty('dtstart', range.startMs),
     utcProperty('dtend', range.endMs),
     ...address('organizer', header.organiser),
     ...address('attendee', header.attendee),
-    ...busy,
-  ];
-  return printJcal([
-    'vcalendar',
-    [...CALENDAR_HEADER, ...text('method', header.method)],
-    [['vfreebusy', properties, []]],
   ]);
+  const print = (from: number, to: number): void => {
+    lines += printProperties(periods.slice(from, to).map(busy));
+  };
+  yield* stepThrough(periods.length, print, calendarLimits.periodsPerStep);
+  const head = printProperties([...CALENDAR_HEADER, ...text('method', header.method)]);
+  return wrap('vcalendar', head + wrap('vfreebusy', lines));
 }
 
 export interface FreeBusyRequest {

@@ -50,6 +50,8 @@ export const calendarLimits = {
   inheritedCharacters: KIB,
   /** An import yields after this many lines. */
   fileLinesPerStep: 5_000,
+  /** Printing busy time yields after this many periods. */
+  periodsPerStep: 500,
   cachedDayPatterns: 1_000,
   cachedRuleEnds: 10_000,
   cachedZoneTransitions: 200_000,

@@ -1,4 +1,6 @@
 /** The free-busy-query report (RFC 4791 7.10), and a free/busy request that is posted to the outbox (RFC 6638 5). */
+import { setImmediate as yieldTurn } from 'node:timers/promises';
+import { runInTurns } from '../../../../base/async/turns.ts';
 import { Problem } from '../../../../base/problem.ts';
 import { parseFreeBusyRequest, printFreeBusy } from '../../../../calendar/free-busy.ts';
 import { type DavResponse, type Exchange, readData } from '../exchange.ts';
@@ -17,7 +19,8 @@ export async function freeBusyReport(exchange: Exchange, request: XmlElement): P
   const range = timeRangeOf(given, badRequest);
   const periods = await exchange.dav.call('freeBusy', { ...targetAt(exchange, exchange.path), range });
   const nowMs = exchange.clock.wallMs();
-  const body = printFreeBusy(periods, range, { nowMs, uid: `${nowMs}-${exchange.user.guid}` });
+  const header = { nowMs, uid: `${nowMs}-${exchange.user.guid}` };
+  const body = await runInTurns(printFreeBusy(periods, range, header), yieldTurn);
   return { status: 200, headers: { 'content-type': 'text/calendar; charset=utf-8' }, body };
 }
 
@@ -38,7 +41,8 @@ export async function postToOutbox(exchange: Exchange): Promise<DavResponse> {
       const header = { nowMs: clock.wallMs(), method: 'REPLY', uid, organiser, attendee };
       const isKnown = typeof result === 'object';
       const status = element('C:request-status', isKnown ? '2.0;Success' : STATUSES[result]);
-      const data = isKnown ? element('C:calendar-data', escaped(printFreeBusy(result.periods, range, header))) : '';
+      const text = isKnown && (await runInTurns(printFreeBusy(result.periods, range, header), yieldTurn));
+      const data = text ? element('C:calendar-data', escaped(text)) : '';
       yield element('C:response', element('C:recipient', hrefElement(attendee)) + status + data);
     }
     yield '</C:schedule-response>\n';
