@@ -1,5 +1,7 @@
 /** The commit rule: a response is sent only after the data behind it is committed, and while the lease is held. */
+
 import * as v from 'valibot';
+import type { YieldTurn } from '../base/async/turns.ts';
 import { Problem } from '../base/problem.ts';
 import { handler, type Method, type MethodHandler } from '../base/wire/method.ts';
 import { mailboxGuid } from '../copy-api/copy-protocol.ts';
@@ -62,6 +64,7 @@ export interface Served {
   /** Looks up a sender's groups by asking the calling hub. */
   readonly senderGroups?: GroupLookup;
   readonly searchTurns: SearchTurns;
+  readonly yieldTurn: YieldTurn;
   readonly site?: MailSite | undefined;
 }
 

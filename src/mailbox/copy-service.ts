@@ -4,7 +4,7 @@
  * failover does not wait for polling.
  */
 
-import type { Clock } from '../base/clock.ts';
+import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../base/problem.ts';
 import type { Gate } from '../base/wire/callers.ts';
@@ -251,6 +251,7 @@ export class CopyService {
       track,
       senderGroups,
       searchTurns: this.#searchTurns,
+      yieldTurn: () => sleep(this.#options.clock, 0),
     };
   }
 

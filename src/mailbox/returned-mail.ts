@@ -16,7 +16,7 @@ import { mailMethods } from '../copy-api/mailflow/mail-methods.ts';
 import { transferTimeMs } from '../copy-api/transfer-time.ts';
 import { collectionOf } from '../mail/collection-names.ts';
 import { sentFolderName } from '../mail/mailbox-name.ts';
-import { parseMessage } from '../mail/message/mime.ts';
+import { parseMessageInTurns } from '../mail/message/mime.ts';
 import {
   type Delivery,
   type DeliveryResult,
@@ -82,16 +82,16 @@ export const renewalHandler = committed(messageMethods.renewUidValidity, async (
   if (folder !== undefined) await store.renewUidValidity(folder.id);
 });
 
-export const returnHandler = committed(messageMethods.returnMessage, async (store, body) => {
+export const returnHandler = committed(messageMethods.returnMessage, async (store, body, { yieldTurn }) => {
   const returnId = Buffer.from(body.subarray(0, deliveryLimits.idBytes));
   const { address, folderName, messages } = decode(messageImport, body.subarray(deliveryLimits.idBytes));
   const [message] = messages;
   if (message === undefined || messages.length > 1)
     throw new Problem('Malformed', 'Cannot restore quarantined mail: the request must contain exactly one message');
+  const returned = { ...message, structure: await parseMessageInTurns(message.bytes, yieldTurn), returnId };
   if (!address.includes('@') && store.recipients.withGuid(address) === undefined)
     throw new Problem('MailboxGone', 'Cannot restore quarantined mail: its mailbox is not in this storage group.');
   const [{ id }, collection] = [mailboxAt(store, address), collectionOf(folderName)];
-  const returned = { ...message, structure: parseMessage(message.bytes), returnId };
   if (collection?.kind === 'scheduling' || (collection && parseObjectHeader(message.bytes)))
     return await store.returnObject(id, collection, returned);
   // A scheduling message passes through its calendar on the way to Sent.

@@ -10,7 +10,7 @@ import { directoryLimits } from '../../copy-api/limits.ts';
 import { messageMethods } from '../../copy-api/mailboxes/message-methods.ts';
 import { MAX_KEYWORDS, MAX_UID } from '../../mail/limits.ts';
 import { privateFolderName } from '../../mail/mailbox-name.ts';
-import { parseMessage } from '../../mail/message/mime.ts';
+import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { date, sourceFields, uid } from '../../store/database/fact-fields.ts';
 import { UIDL, uidKind } from '../../store/imported/imported-facts.ts';
 import type { WantedIds } from '../../store/imported/imported-mail.ts';
@@ -50,10 +50,12 @@ export type MailboxContents = ResponseOf<typeof messageMethods.contents>;
 
 export const mergeHandlers: readonly CopyHandler[] = [
   committed(messageMethods.contents, contentsOf),
-  committed(messageMethods.importMessages, async (store, body) => {
+  committed(messageMethods.importMessages, async (store, body, { yieldTurn }) => {
     const { address, folderName, messages, ids } = b.decode(importWithIds, body);
+    const parsed = [];
+    for (const [index, each] of messages.entries())
+      parsed.push({ ...each, structure: await parseMessageInTurns(each.bytes, yieldTurn), ids: ids[index] });
     const folder = await folderFor(store, mailboxAt(store, address).id, folderName);
-    const parsed = messages.map((each, index) => ({ ...each, structure: parseMessage(each.bytes), ids: ids[index] }));
     await (ids.length === 0 ? store.append(folder.id, parsed) : store.imported.append(folder.id, parsed));
     store.emailIndex.builds.noteFilled(folder.mailboxId);
   }),

@@ -1,4 +1,5 @@
 /** The mail service of one store, without a channel and for any caller. */
+import { sleep } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
 import { handlersOf } from '../../base/wire/method.ts';
@@ -10,12 +11,23 @@ import { OutgoingWork } from '../outbox/outgoing-work.ts';
 import { SearchTurns } from '../search/search-turns.ts';
 import { searchHere } from './search-here.ts';
 
-export function handlersOver(store: CopyStore): Readonly<Record<string, RpcHandler>> {
+export function handlersOver(
+  store: CopyStore,
+  yieldTurn = () => sleep(realClock, 0),
+): Readonly<Record<string, RpcHandler>> {
   const outgoing = () => new OutgoingWork({ store, clock: realClock, logger: silentLogger, host: 'node1' });
   const searchTurns = new SearchTurns(realClock, searchHere);
   return handlersOf(
     copyHandlers,
     () => undefined,
-    (caller) => ({ store, caller, source: 'administrator' as const, track: noTracking, outgoing, searchTurns }),
+    (caller) => ({
+      store,
+      caller,
+      source: 'administrator' as const,
+      track: noTracking,
+      outgoing,
+      searchTurns,
+      yieldTurn,
+    }),
   );
 }

@@ -77,6 +77,7 @@ class Organisation {
       outgoing: assert.fail as () => never,
       source: 'administrator' as const,
       searchTurns: undefined as never,
+      yieldTurn: async () => undefined,
     };
     const response = await settingsHandlers.find((each) => each.method === method)?.carryOut(request, served);
     if (this.fails()) throw away;
