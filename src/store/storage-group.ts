@@ -373,7 +373,7 @@ export class StorageGroup implements MailStore {
   }
 
   changeFlags(folderId: number, uids: UidSet, change: FlagChange): Promise<readonly MessageRow[]> {
-    return changeFlags(this.#port, { folderId, uids, change });
+    return changeFlags(this.#port, { folderId, uids, change }, () => this.keywords(folderId));
   }
 
   copy(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyOptions): Promise<CopyResult> {

@@ -78,3 +78,17 @@ test('changed flags: a folder with gaps is marked as read in parts: no part list
   await store.changeFlags(folderId, part, { operation: 'add', flags: FLAG_SEEN, keywords: [] });
   assert.equal(lists.flatMap(({ mock }) => mock.calls.flatMap(({ result }) => result)).length, 256);
 });
+
+test('flags: 100 long keywords are set on 200 messages, and removed: no record changes more than 50', async () => {
+  const { store, journal } = makeWorld();
+  const { inbox } = await makeMailbox(store, 'ada@example.test');
+  await store.append(
+    inbox.id,
+    Array.from({ length: 200 }, (_, number) => newMessage(`${number}`)),
+  );
+  for (const keywords of [Array.from({ length: 100 }, (_, number) => `k${number}`.padEnd(255, 'k')), []]) {
+    const before = journal.records.length;
+    await store.changeFlags(inbox.id, new UidSet().add(1, 200), { operation: 'replace', flags: 0, keywords });
+    assert.equal(journal.records.length - before, 5);
+  }
+});

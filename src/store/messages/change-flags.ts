@@ -2,7 +2,9 @@
  * Changes flags in slices; all flags of one message change together. Users mark 100,000 messages as read with one
  * click, so each row is read once, and the new flags are computed once for adjacent messages with equal flags.
  */
+import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import { ALL_FLAGS, addKeywords, removeKeywords } from '../../mail/flags.ts';
+import { MAX_KEYWORDS } from '../../mail/limits.ts';
 import type { UidRange, UidSet } from '../../mail/uid-set.ts';
 import type { ChangePort } from '../change-port.ts';
 import { slicesOf } from '../database/existing-uids.ts';
@@ -32,11 +34,15 @@ interface Group extends Flags {
 export async function changeFlags(
   port: Port,
   { folderId, uids, change }: FlagsRequest,
+  keywordsInFolder: () => readonly string[],
 ): Promise<readonly MessageRow[]> {
   const { queries } = port.state();
   folderOrProblem(port.state(), folderId);
   const rows: MessageRow[] = [];
-  for (const [index, ranges] of slicesOf(queries, folderId, uids, CHANGE_SLICE_MESSAGES).entries()) {
+  // A command that is recorded must have the same slices on the next copy.
+  const isFixed = change.once !== undefined || uids.size === 1;
+  const messages = isFixed ? CHANGE_SLICE_MESSAGES : sliceMessages([...keywordsInFolder(), ...change.keywords]);
+  for (const [index, ranges] of slicesOf(queries, folderId, uids, messages).entries()) {
     if (index > 0) await port.yieldTurn();
     const part = (change.once?.part ?? 0) + index * CHANGE_SLICE_MESSAGES;
     const once = change.once && { ...change.once, part };
@@ -45,6 +51,13 @@ export async function changeFlags(
     });
   }
   return rows;
+}
+
+/** Each row has the text of its keywords, so messages that may have many long ones get shorter slices. */
+function sliceMessages(keywords: readonly string[]): number {
+  const longest = keywords.reduce((most, { length }) => Math.max(most, length), 0);
+  const rowBytes = longest * Math.min(keywords.length, MAX_KEYWORDS);
+  return Math.min(CHANGE_SLICE_MESSAGES, Math.ceil(BYTES_PER_TURN / rowBytes));
 }
 
 /** Returns the current rows of the messages that the command matches, or matched when it was first executed. */
