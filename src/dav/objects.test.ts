@@ -184,7 +184,7 @@ test('DAV objects: parsing a contact uses up the time slice: it is stored in ano
     client.call('put', { ...targetOf(anna, DEFAULT_ADDRESS_BOOK), name, text: cardText(name, 'Ben') });
   await put('first');
   const order: string[] = [];
-  const [{ collections }, { next }] = [anna.store, SessionScheduler.prototype];
+  const [{ collections }, next] = [anna.store, Reflect.get(SessionScheduler.prototype, 'next')];
   const change = collections.change.bind(collections);
   t.mock.method(TimeSlice.prototype, 'isOver', () => true);
   t.mock.method(SessionScheduler.prototype, 'next', function (this: SessionScheduler, mailboxId: number) {

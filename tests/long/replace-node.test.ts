@@ -37,7 +37,7 @@ async function groupOf(demo: Demo) {
 
 async function nodesOf(demo: Demo): Promise<object> {
   const rows = await demo.cmdlet('Get-ClusterNode');
-  return Object.fromEntries(rows.map((row) => [row['Name'], `${row['State']} ${row['Vote']}`]));
+  return Object.fromEntries(rows.map((row) => [row['Name'], [row['State'], row['Vote']].join(' ')]));
 }
 
 test('replace a node: under load, and the remaining node is killed once: nothing is lost, and the new node takes over', async (t) => {
@@ -85,7 +85,7 @@ test('join first: a node is dead: the witness keeps its vote, the new node is te
   await machine.untilItSays(`moved to ${NEW} and back without loss`);
   assert.deepEqual(await nodesOf(demo), { [active]: 'Up Counts', [NEW]: 'Up Counts', [old]: 'Down None' });
   await demo.startHost(old);
-  const votes = async () => (await demo.cmdlet('Get-ClusterQuorum')).map((row) => row['Name']).toSorted();
+  const votes = async () => (await demo.cmdlet('Get-ClusterQuorum')).map((row) => String(row['Name'])).toSorted();
   const nodes = [active, old, NEW].toSorted().join();
   await waitFor('the three nodes vote', async () => (await votes()).join() === nodes || undefined);
   await load.assertNothingLost();

@@ -43,7 +43,7 @@ export class CheckWorker implements BackgroundJob {
     this.#dueMs = Infinity;
     try {
       let due: MeetingCheck[] = [];
-      for (const id of [...open.keys()]) {
+      for (const id of open.keys().toArray()) {
         if (pacer.isOver()) await pacer.step();
         const check = open.get(id);
         if (check === undefined || !this.#isDue(id, check) || due.push(check) < limits.checksPerBatch) continue;

@@ -17,7 +17,7 @@ test('indexed search: 64 frequent words in a large folder: no step goes through 
     1,
     key,
   );
-  const { sequenceOf } = UidList.prototype;
+  const sequenceOf = Reflect.get(UidList.prototype, 'sequenceOf');
   let highestUid = 0;
   t.after(() => Object.assign(UidList.prototype, { sequenceOf }));
   // A mock would record a million calls.

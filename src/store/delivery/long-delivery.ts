@@ -72,7 +72,7 @@ export class LongDelivery {
   async #inPieces(): Promise<Incoming> {
     const { bytes, remote } = this.#delivery;
     if (remote !== undefined || bytes.length <= DELIVERY_TURN.repeatedBytes) return this.#delivery;
-    return { bytes, remote: await asRemoteBytes(piecesOf(bytes), this.#port.yieldTurn) };
+    return { bytes, remote: await asRemoteBytes(piecesOf(bytes), () => this.#port.yieldTurn()) };
   }
 
   #step<T>(message: Incoming, plan: (state: PlanContext) => Plan<T>): Promise<T> {
