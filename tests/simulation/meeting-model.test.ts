@@ -6,7 +6,7 @@ import { printFailure, runSeed, shrink } from '../life-cycle/meetings/sequence.t
 import { FIRST_SEED_WITH_IMPORTS } from '../life-cycle/meetings/steps.ts';
 
 /** Each has found a fault of the product. */
-const FAILED_SEEDS = [7_000_462, 7_000_757, 7_100_422, 7_100_504, 7_100_574, 7_100_716, 7_300_188];
+const FAILED_SEEDS = [7_000_462, 7_000_757, 7_100_422, 7_100_504, 7_100_574, 7_100_716, 7_300_188, 90_001_006];
 
 test('meetings: generated sequences: every party agrees with the organiser, and no room has an overlap', async () => {
   const after = (seed: number, length: number) => Array.from({ length }, (_, at) => seed + at + 1);

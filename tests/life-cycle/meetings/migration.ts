@@ -87,7 +87,9 @@ async function updateOld(stage: Stage, { uid, hour, day }: Step): Promise<void> 
 }
 
 /** Mail for a full mailbox is tried again under its id. */
-const mailCount = ({ world }: Stage): number => new Set(world.frontEnd.tracked.map(({ id }) => id)).size;
+/** By Message-ID, because each retry of earlier mail to a full mailbox has a tracking id of its own. */
+const mailCount = ({ world }: Stage): number =>
+  new Set(world.frontEnd.tracked.flatMap(({ messageId }) => messageId ?? [])).size;
 
 /** By attendee and UID: the first occurrence that a user has answered. */
 async function answersGiven(stage: Stage): Promise<Map<string, string>> {
