@@ -13,7 +13,7 @@ const PLACE = ['--name', NEW, '--address', '127.0.0.5', '--network', 'private=12
 
 /** The passive node is dead, and the witness log counts. */
 async function degradedPair(t: TestContext) {
-  const demo = await Demo.start({ users: 4, witness: 'process' });
+  const demo = await Demo.start({ users: 4, witness: 'process', takeover: 'long' });
   t.after(() => demo.stop());
   const active = await demo.waitUntilHealthy();
   const load = new Load(demo, 1);
