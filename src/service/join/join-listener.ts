@@ -281,7 +281,7 @@ function refuseKnown({ request, record, key }: Guest, { hosts }: HostConfig): vo
   const name = nameOf(request, record);
   const present = hosts.find((host) => host.name.toLowerCase() === name.toLowerCase());
   const isItself = record.claimedBy?.key === key && record.claimedBy.host === name;
-  if (present !== undefined && !isItself && present.key !== key) throw exists(name, present.address);
+  if (present !== undefined && !isItself && present.key !== key) throw exists(name, present);
 }
 
 /** Problem('NameMissing'), and the Problems of placeOfNewcomer about the machine's addresses. */
@@ -368,10 +368,13 @@ async function mustHaveMajority(
   }
 }
 
-function exists(name: string, address: string): Problem {
+function exists(name: string, { address, roles }: HostConfig['hosts'][number]): Problem {
+  const ifLost = roles.includes('mailbox')
+    ? `use a token of New-ClusterToken -Replace ${name}`
+    : 'evict it first with Remove-ClusterNode';
   return new Problem(
     'NodeExists',
-    `Cannot join as ${name}: a host of this name is at ${address}. Give another name with --name; if that one is lost, use a token of New-ClusterToken -Replace ${name}.`,
+    `Cannot join as ${name}: a host of this name is at ${address}. Give another name with --name; if that one is lost, ${ifLost}.`,
   );
 }
 

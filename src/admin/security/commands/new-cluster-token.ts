@@ -114,7 +114,7 @@ function refuseKnown({ configuration }: AdminContext, identity: string, replaced
   if (known === undefined || known === replaced) return;
   throw new Problem(
     'NodeExists',
-    `Cannot create a token for ${identity}: a host has this name. Choose another name, or add -Replace ${known} if it is a node that is lost.`,
+    `Cannot create a token for ${identity}: a host has this name. Choose another name. If that host is lost, add -Replace ${known} for a node, or evict any other host first with Remove-ClusterNode.`,
   );
 }
 
