@@ -1,4 +1,5 @@
 /** Another project's server below a test: with a folder of its own, and gone with all its processes afterwards. */
+import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -57,7 +58,7 @@ export class Daemon {
         this.#output += chunk.toString();
       });
     const hasEnded = (): boolean => child.exitCode !== null;
-    await waitFor(`${words[0]} is ready`, async () => ready.test(this.#output) || hasEnded() || undefined);
+    await waitFor(`${words[0]} is ready`, async () => ready.test(this.#output) || hasEnded() || assert.fail(this.#output));
     if (hasEnded()) throw new Error(`${words[0]} has ended: ${this.#output}`);
   }
 
