@@ -64,7 +64,8 @@ test('case 33: the log keeps delaying renewals: the pauses grow, and each ends a
       const dueMs = (a.view?.witnessAttemptMs ?? 0) - a.clock.wallMs();
       await counts(stage, 40_000);
       pausesMs.push(stage.cluster.time.nowMs - startMs);
-      if (dueMs > 0) assert.ok(Math.abs(stage.cluster.time.nowMs - startMs - dueMs) < 1_000, `${dueMs}: ${pausesMs.join()}`);
+      if (dueMs > 0)
+        assert.ok(Math.abs(stage.cluster.time.nowMs - startMs - dueMs) < 1_000, `${dueMs}: ${pausesMs.join()}`);
       else assert.ok(count < 4, 'the status has the time');
     }
     assert.ok((pausesMs.at(-1) ?? 0) > 10_000, pausesMs.join());

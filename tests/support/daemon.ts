@@ -58,7 +58,10 @@ export class Daemon {
         this.#output += chunk.toString();
       });
     const hasEnded = (): boolean => child.exitCode !== null;
-    await waitFor(`${words[0]} is ready`, async () => ready.test(this.#output) || hasEnded() || assert.fail(this.#output));
+    await waitFor(
+      `${words[0]} is ready`,
+      async () => ready.test(this.#output) || hasEnded() || assert.fail(this.#output),
+    );
     if (hasEnded()) throw new Error(`${words[0]} has ended: ${this.#output}`);
   }
 
