@@ -44,7 +44,7 @@ function observed(parse: () => CalendarObject, address: string): unknown {
   try {
     parts = parse().components.map(jcalOf);
   } catch (error) {
-    // Of two limits that one run passes, either may be named.
+    // If the input exceeds both limits, the parser's error may name either one.
     return messageOf(error).replace('30 lines', '30 parameters and values');
   }
   const view = () => [

@@ -29,7 +29,7 @@ export class LongDeliveries {
 }
 
 export class LongDelivery {
-  /** Of all plans that were recorded. */
+  /** The destinations of every delivery plan that has been recorded so far. */
   readonly destinations: Destination[] = [];
   readonly #port: ChangePort;
   readonly #delivery: Delivery;
