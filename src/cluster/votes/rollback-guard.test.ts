@@ -178,6 +178,18 @@ test('before the lift: only the slowest vote has a decision: a read keeps it', a
   assert.deepEqual(await start('B').read(), ['x', 'y']);
 });
 
+test('before the lift: a proposer has excluded a vote, and doubts the others: it does not wait for that vote', async () => {
+  const { start, wait, vote } = await openVotes();
+  const proposer = start('A');
+  const snapshot = vote(2).stored;
+  await proposer.write('x', FIRST_LEVEL);
+  await wait(SLOW_MS);
+  vote(2).restore(snapshot);
+  await proposer.peek();
+  await wait(2_000);
+  assert.deepEqual(await proposer.read(), ['x']);
+});
+
 test('before the lift: a vote is silent: a read writes the value back as it was, and its ballot does not skip', async () => {
   const { start, vote } = await openVotes();
   await start('A').write('x', FIRST_LEVEL);

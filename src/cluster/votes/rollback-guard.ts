@@ -99,7 +99,7 @@ export class RollbackGuard {
 
   /**
    * After a majority has promised, waits for the other votes if they are needed. A vote gets `voteWaitMs` from its
-   * first unanswered request, so one that has been dead for a while delays nothing.
+   * first unanswered request, so one that has been dead for a while delays nothing. An excluded vote is not asked.
    */
   async compare({ survey }: Prepare, voteWaitMs: number): Promise<Comparison> {
     const { acceptors, clock } = this.#options;
@@ -111,7 +111,7 @@ export class RollbackGuard {
       );
       const leftMs = ({ silentSinceMs }: WatchedAcceptor): number =>
         Math.max(doubtedAtMs, silentSinceMs ?? survey.startedMs) + voteWaitMs - clock.monotonicMs();
-      const awaited = acceptors.filter((acceptor) => !survey.hasHeard(acceptor.name) && leftMs(acceptor) > 0);
+      const awaited = acceptors.filter((vote) => !vote.isExcluded && !survey.hasHeard(vote.name) && leftMs(vote) > 0);
       if (awaited.length === 0) return 'unverified';
       if (!awaited.every(({ name }) => survey.isPending(name))) return 'retry';
       await survey.next(Math.ceil(Math.max(...awaited.map(leftMs))));
