@@ -93,6 +93,24 @@ test('front ends: no front end reaches the copy that serves, and one reaches the
   for (const mode of ['sync', 'async'] as const) await scenario(story, { ...twoFrontEnds, mode });
 });
 
+test('front ends: that of the host that serves is closed, and the next holder is cut off from it: the mail moves', async () => {
+  const story = async (stage: Stage): Promise<void> => {
+    const { active } = stage;
+    const [address] = frontEndsOf(stage).addresses.filter(({ host }) => host === active.name);
+    frontEndOf(stage, active).hub.kill('and not started again');
+    await stage.becomes('the address is elsewhere', () => ![undefined, active.name].includes(address?.host), LIMIT_MS);
+    await isServed(stage);
+    assert.equal(stage.active, active);
+    frontEndOf(stage, stage.cluster.host(address?.host ?? '')).filter.block(active.name);
+    await stage.sleep(500);
+    await isServed(stage);
+    assert.notEqual(stage.active, active);
+  };
+  const three = { ...twoFrontEnds, nodes: ['node1', 'node2', 'node3'] };
+  for (const topology of [three, { ...three, spreadAddresses: 3 }])
+    await scenario((stage) => stage.sleep(10_000).then(() => story(stage)), topology);
+});
+
 test('front ends: the machine with the address dies: the other one has address and mail within the time of a failover', async () => {
   await scenario(async (stage) => {
     stage.startLoad();

@@ -12,7 +12,7 @@ import type { CopyView } from '../copy-control.ts';
 import type { FrontEndState } from '../register/document-records.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import { timeoutScale } from '../timing.ts';
-import { betterReached, isCloseBehind, reachOf, successorsOf } from './reachability.ts';
+import { betterReached, isCloseBehind, reachOf, strandsHolder, successorsOf } from './reachability.ts';
 
 const CHECK_INTERVAL_MS = 500;
 /** A restarted front end connects to its copies one after the other. The delay grows with the takeover time. */
@@ -69,9 +69,9 @@ export class ReachWatch {
   }
 
   async #checkCopy(document: RegisterDocument, { storageGroup, copy }: WatchedCopy): Promise<void> {
-    const { copies, clock, logger, cluster, frontEndHosts } = this.#options;
+    const { copies, clock, logger, cluster } = this.#options;
     const view = copies.view(storageGroup, copy);
-    const here = reachOf(document, view, frontEndHosts());
+    const here = this.#reachOf(document, { storageGroup, copy }, view);
     const isAmiss = view?.state === 'active' && here !== 'open';
     const target = isAmiss ? betterReached(here, await this.#reachOfSuccessors(document, storageGroup)) : undefined;
     if (target === undefined) {
@@ -94,14 +94,19 @@ export class ReachWatch {
     document: RegisterDocument,
     storageGroup: string,
   ): Promise<ReadonlyMap<string, FrontEndState>> {
-    const { askView, frontEndHosts } = this.#options;
     const { inSync = [] } = member(document.storageGroups, storageGroup) ?? {};
     const reached = new Map<string, FrontEndState>();
     for (const copy of successorsOf(document, storageGroup)) {
-      const view = await askView({ storageGroup, copy });
+      const view = await this.#options.askView({ storageGroup, copy });
       if (view === undefined) continue;
-      if (inSync.includes(copy) || isCloseBehind(view)) reached.set(copy, reachOf(document, view, frontEndHosts()));
+      if (inSync.includes(copy) || isCloseBehind(view))
+        reached.set(copy, this.#reachOf(document, { storageGroup, copy }, view));
     }
     return reached;
+  }
+
+  #reachOf(document: RegisterDocument, copy: WatchedCopy, view: CopyView | undefined): FrontEndState {
+    if (view?.doors !== undefined && strandsHolder(document, copy, view.doors)) return 'closed';
+    return reachOf(document, view, this.#options.frontEndHosts());
   }
 }

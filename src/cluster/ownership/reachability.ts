@@ -4,6 +4,8 @@
  * moves there. The move loses nothing: the two copies reach each other, and the target gets the whole log first.
  */
 
+import { addressOwners } from '../addresses/address-owners.ts';
+import { holdersOf } from '../addresses/address-shares.ts';
 import { isBetterFrontEnd } from '../addresses/front-end-state.ts';
 import type { CopyView } from '../copy-control.ts';
 import { hostOf } from '../copy-name.ts';
@@ -23,6 +25,26 @@ export function reachOf(
     .filter((host) => hosts.includes(host))
     .map((host) => member(document.nodes, host)?.door ?? 'open');
   return states.reduce<FrontEndState>((best, state) => (isBetterFrontEnd(state, best) ? state : best), 'closed');
+}
+
+/**
+ * Whether the clients of some floating address would not come to `copy`, to which the front ends of `connected` are
+ * connected. The host that serves takes the addresses from a holder that is cut off from it (address-holder.ts). While
+ * its own front end is closed it cannot, so the storage group must move to a host that can, or that the holders reach.
+ */
+export function strandsHolder(
+  document: RegisterDocument,
+  { storageGroup, copy }: { readonly storageGroup: string; readonly copy: string },
+  connected: readonly string[],
+): boolean {
+  const isClosed = (host: string): boolean => member(document.nodes, host)?.door === 'closed';
+  const active = member(document.storageGroups, storageGroup)?.active ?? undefined;
+  if (active === undefined || !isClosed(hostOf(active))) return false;
+  if (connected.includes(hostOf(copy)) && !isClosed(hostOf(copy))) return false;
+  // The addresses of a closed holder are about to move anyway.
+  return addressOwners(document)
+    .flatMap(([, owner]) => (owner.storageGroups.includes(storageGroup) ? holdersOf(owner) : []))
+    .some((holder) => !isClosed(holder) && !connected.includes(holder));
 }
 
 /** The copies that could serve instead, in order of preference. A node in maintenance is better than an outage. */
