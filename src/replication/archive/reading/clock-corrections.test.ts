@@ -54,6 +54,14 @@ for (const errorMs of [-10 * YEAR_MS, -3 * DAY_MS, -5 * MINUTE_MS, -30_000, 30_0
   });
 }
 
+test('clock corrections: the archive has only its first batch when a host starts with a clock that is behind: corrected', () => {
+  const stretches = [{ sender: 1, batches: 1 }, { sender: 2, errorMs: -3 * DAY_MS }, { sender: 2 }];
+  const { trueTimes, readings, nowMs } = archiveOf(stretches);
+  readings[0] = { sentMs: trueTimes[0] ?? 0, clock: { sender: 1, monotonicMs: 0, notBeforeMs: 0 } };
+  assert.ok(hasJumpBack(readings, nowMs));
+  for (const trueMs of trueTimes) assert.deepEqual(correctedTimes(readings, trueMs, nowMs), trueTimes);
+});
+
 for (const errorMs of [-3 * DAY_MS, 3 * DAY_MS, YEAR_MS]) {
   test(`clock corrections: a host starts with a clock that is wrong by ${errorMs} ms: other points stay exact`, () => {
     const started = { sender: 2, errorMs };

@@ -10,7 +10,7 @@
  */
 import { archiveLimits } from '../limits.ts';
 import type { Batch } from '../stream.ts';
-import { findOutliers, SKEW_MS } from './clock-outliers.ts';
+import { findOutliers, LARGE_JUMP_MS, SKEW_MS } from './clock-outliers.ts';
 import { beginningThrough, isBlamedInDoubt, keepDates } from './first-occurrence.ts';
 import { alignOutliers, correctSender, type SentBatch } from './sender-clock.ts';
 
@@ -30,7 +30,7 @@ interface Entry extends SentBatch {
 
 /** `readings` are in log order. `nowMs` is the restoring machine's time, which exposes a clock that is still ahead. */
 export function hasJumpBack(readings: readonly Reading[], nowMs: number): boolean {
-  return jumpsOf([...readings, { sentMs: nowMs }].map(entryOf)).some(({ ms }) => ms < 0);
+  return jumpsOf(entriesOf([...readings, { sentMs: nowMs }])).some(({ ms }) => ms < 0);
 }
 
 /**
@@ -38,7 +38,7 @@ export function hasJumpBack(readings: readonly Reading[], nowMs: number): boolea
  * `nowMs`: on the restoring machine, or infinite if that clock is not to be used.
  */
 export function correctedTimes(readings: readonly Reading[], timeMs: number, nowMs: number): number[] {
-  const entries = readings.map(entryOf);
+  const entries = entriesOf(readings);
   const dated = entries.filter(({ notBeforeMs }) => notBeforeMs > 0);
   const beginning = beginningThrough(entries, timeMs);
   const isInOrder = jumpsOf(beginning.filter(({ notBeforeMs }) => notBeforeMs > 0)).every(({ ms }) => ms > 0);
@@ -75,6 +75,23 @@ function evenOut(entries: readonly Entry[], timeMs: number, nowMs: number): void
     timeMs,
   );
   for (const [index, entry] of entries.entries()) entry.shiftMs = (times[index] ?? entry.sentMs) - entry.sentMs;
+}
+
+/**
+ * The first batch has no `notBeforeMs`, and may have been sent again after later ones, so it normally proves nothing.
+ * It does count if another sender's clock jumps across its date. In a new archive, it may be the only evidence that
+ * this clock was behind until then.
+ */
+function entriesOf(readings: readonly Reading[]): Entry[] {
+  const entries = readings.map(entryOf);
+  const [first, ...later] = entries;
+  if (first?.sender === undefined || first.notBeforeMs > 0) return entries;
+  const isJumpedOver = jumpsOf(later).some(({ index, ms }) => {
+    const [before, after] = [later[index - 1], later[index]];
+    if (ms <= LARGE_JUMP_MS || before?.sender === undefined || before.sender !== after?.sender) return false;
+    return before.sentMs + SKEW_MS < first.sentMs && first.sentMs <= after.sentMs;
+  });
+  return isJumpedOver ? [{ ...first, notBeforeMs: first.sentMs }, ...later] : entries;
 }
 
 function entryOf({ sentMs, clock }: Reading): Entry {
