@@ -126,18 +126,16 @@ test('case 17: fdatasync fails on the active node: it gives up at once, the othe
 test('case 17: the next log file cannot be made while nobody writes: the active node gives up all the same, the other one serves', async () => {
   await scenario(async (stage) => {
     const { active, passive } = stage;
-    active.disk.slowMs = 200;
+    active.disk.newLogFileMs = 4_000;
     const generation = active.view?.generation;
-    while (active.view?.generation === generation) {
-      // Right after a commit of the database: the next one must not be the first to meet the fault.
-      await stage.becomes('it is committed', () => active.database?.committedLsn === active.view?.endLsn, 5_000);
-      // A message in pieces would take so long that the next file is ready.
-      await stage.cluster.client.deliver(500);
-    }
+    while (active.view?.generation === generation) await stage.deliver(1);
+    // The database's commit must not be the first to meet the fault.
+    await stage.sleep(2_500);
+    assert.equal(active.database?.committedLsn, active.view?.endLsn);
     active.disk.isFailing = true;
-    await stage.sleep(500);
+    await stage.sleep(2_000);
     active.disk.isFailing = false;
-    active.disk.slowMs = 0;
+    active.disk.newLogFileMs = 0;
     await stage.servesOn(passive, 5_000);
     await stage.well(20_000);
   });

@@ -113,7 +113,7 @@ export class PortLogDevice implements LogDevice {
   }
 
   async prepare(name: string, sizeBytes: number): Promise<void> {
-    const { disk } = this.#place;
+    const { disk, process } = this.#place;
     const path = this.#path(name);
     try {
       if (this.#failure !== undefined) throw this.#failure;
@@ -121,6 +121,7 @@ export class PortLogDevice implements LogDevice {
         if (disk.isFull) throw temporaryProblem('DiskFull', `Cannot make ${name}: the disk is full`);
         disk.create(path, Buffer.alloc(sizeBytes));
       });
+      if (disk.newLogFileMs > 0) await disk.operation(process, disk.newLogFileMs, () => undefined);
       await this.#sync(() => disk.sync(path));
       await this.#sync(() => disk.syncFolder(folderOf(path)));
     } catch (error) {

@@ -54,6 +54,8 @@ export class SimulatedDisk {
   #changesOfAll = 0;
   /** Milliseconds added to every sync, to imitate a slow disk. */
   slowMs = 0;
+  /** Milliseconds added to the creation of each log file. */
+  newLogFileMs = 0;
   /** Every sync fails until the disk is repaired. */
   isFailing = false;
   isFull = false;
