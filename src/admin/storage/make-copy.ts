@@ -152,7 +152,7 @@ async function nodeCalled(
   }
   if (!report.roles.includes('mailbox'))
     throw cannot(group, host, 'it does not have the mailbox role. Name another host');
-  if (!report.reachable) throw cannot(group, host, 'it does not answer. Start it first');
+  if (!report.reachable) throw cannot(group, host, 'it does not answer. Start it first', true);
   // Once a second machine has a copy or a witness log that counts, sync-strict needs no further one.
   const { record } = group;
   const hasSecond = isVacant(record) ? countingLog(record) !== undefined : hasSecondMachine(record);
@@ -166,6 +166,6 @@ async function nodeCalled(
   return host;
 }
 
-function cannot(group: StorageGroup, host: string, state: string): Problem {
-  return new Problem('CopyRefused', `Cannot create a copy of ${group.identity} on ${host}: ${state}.`);
+function cannot(group: StorageGroup, host: string, state: string, temporary = false): Problem {
+  return new Problem('CopyRefused', `Cannot create a copy of ${group.identity} on ${host}: ${state}.`, { temporary });
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Problem } from '../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { repeatDuringOutage } from './own-cluster.ts';
 
@@ -10,6 +10,7 @@ async function outcomeAfter(...codes: string[]): Promise<readonly [string, numbe
   const printed: string[] = [];
   const step = async (): Promise<string> => {
     const code = codes.shift();
+    if (code === 'host not seen yet') throw temporaryProblem('CopyRefused', 'Cannot create a copy on node2.');
     if (code !== undefined) throw new Problem(code, 'Cannot ask node2.');
     return 'done';
   };
@@ -21,5 +22,6 @@ async function outcomeAfter(...codes: string[]): Promise<readonly [string, numbe
 test('join: a step gets no answer: it is repeated for three minutes, and a refusal never', async () => {
   assert.deepEqual(await outcomeAfter('ChannelClosed', 'TimedOut', 'NoQuorum', 'ClusterUnreachable'), ['done', 1]);
   assert.deepEqual(await outcomeAfter(...Array(91).fill('ChannelClosed')), ['ChannelClosed', 1]);
+  assert.deepEqual(await outcomeAfter('host not seen yet'), ['done', 1]);
   assert.deepEqual(await outcomeAfter('CopyRefused'), ['CopyRefused', 0]);
 });

@@ -27,11 +27,15 @@ export type Print = (line: string) => void;
  */
 export function repeatDuringOutage<T>(clock: Clock, step: () => Promise<T>, print: Print): Promise<T> {
   return retry(clock, step, (error, retries) => {
-    const isOutage = isUnanswered(error) || (isProblem(error) && OUTAGES.has(error.code));
-    if (!isOutage || retries >= REPEAT.times) return undefined;
+    if (!isOutage(error) || retries >= REPEAT.times) return undefined;
     if (retries === 0) print('A host did not answer. Trying again');
     return REPEAT.pauseMs;
   });
+}
+
+function isOutage(error: unknown): boolean {
+  if (isProblem(error, 'CopyRefused')) return error.temporary;
+  return isUnanswered(error) || (isProblem(error) && OUTAGES.has(error.code));
 }
 
 export class OwnCluster {

@@ -47,7 +47,7 @@ test('enable copy: unknown, not a node, silent, one that has a copy, the second 
   await refused('hub1', { code: 'CopyRefused', message: /does not have the mailbox role/ });
   await refused('mbx01-node2', { code: 'CopyRefused', message: /it has one/ });
   cluster.silentHosts.add(THIRD);
-  await refused(THIRD, { code: 'CopyRefused', message: /does not answer/ });
+  await refused(THIRD, { code: 'CopyRefused', message: /does not answer/, temporary: true });
   cluster.silentHosts.clear();
   cluster.group = { ...before, mode: 'sync-strict', copies: ['mbx01-node1'], inSync: ['mbx01-node1'] };
   await refused(THIRD, { code: 'CopyRefused', message: /sync-strict/ });
