@@ -220,8 +220,14 @@ async function assertMailboxes(demo: Demo, expected: Mailboxes, maySkip: boolean
   }
 }
 
-/** What mail programs, calendar programs and browsers see. With `maySkip`, UIDs may have skipped ahead. */
-export async function assertClientsSeeTheSame(demo: Demo, release: string, maySkip = false): Promise<void> {
+/** On a busy machine, one node may start so late that the other serves without it (C19). */
+function hasSkippedUids(demo: Demo): boolean {
+  return demo.description.hosts.some(({ name }) => demo.hostLog(name).includes('"skipsUids":true'));
+}
+
+/** What mail programs, calendar programs and browsers see. With `isSkipExpected`, UIDs may have skipped ahead. */
+export async function assertClientsSeeTheSame(demo: Demo, release: string, isSkipExpected = false): Promise<void> {
+  const maySkip = isSkipExpected || hasSkippedUids(demo);
   await assertMailboxes(demo, mailboxesOf(release), maySkip);
   const web = webOf(release);
   if (web) await assertWeb(demo, web, maySkip);

@@ -72,7 +72,8 @@ export class ActiveRole {
     const store = new StorageGroup({ ...files.mount(), journal: active, background, ...this.#options });
     this.serving = { store, epoch: grant.epoch, ...gap, mode: grant.mode };
     const { epoch, inSync } = grant;
-    this.#options.logger.info({ epoch, endLsn: files.endLsn, inSync }, 'this copy is active');
+    const skip = (gap.lossy || gap.isUnverified) && { skipsUids: true };
+    this.#options.logger.info({ epoch, endLsn: files.endLsn, inSync, ...skip }, 'this copy is active');
     this.early.passOn((channel, hello) => active.subscribe(channel, hello));
     this.#options.onServing(this.serving);
     this.#startJobs(store);
