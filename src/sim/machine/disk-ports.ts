@@ -121,7 +121,10 @@ export class PortLogDevice implements LogDevice {
         if (disk.isFull) throw temporaryProblem('DiskFull', `Cannot make ${name}: the disk is full`);
         disk.create(path, Buffer.alloc(sizeBytes));
       });
-      if (disk.newLogFileMs > 0) await disk.operation(process, disk.newLogFileMs, () => undefined);
+      if (disk.logFileFailsAfterMs !== undefined) {
+        await disk.operation(process, disk.logFileFailsAfterMs, () => undefined);
+        throw new Error(`EIO: i/o error, create ${name}`);
+      }
       await this.#sync(() => disk.sync(path));
       await this.#sync(() => disk.syncFolder(folderOf(path)));
     } catch (error) {

@@ -54,8 +54,8 @@ export class SimulatedDisk {
   #changesOfAll = 0;
   /** Milliseconds added to every sync, to imitate a slow disk. */
   slowMs = 0;
-  /** Milliseconds added to the creation of each log file. */
-  newLogFileMs = 0;
+  /** The creation of a log file takes this long, and then fails. All else works. */
+  logFileFailsAfterMs: number | undefined;
   /** Every sync fails until the disk is repaired. */
   isFailing = false;
   isFull = false;
