@@ -64,7 +64,7 @@ export function planMembers(
   const before = state.queries.recipients.recipientsOf(group.id) ?? NO_RECIPIENTS;
   const { recipientIds, elsewhere } = settledRecipients(state, before);
   const members = [...known(state, recipientIds), ...elsewhere];
-  const gone = new Set(removed.map((address) => memberNamed(state, members, address, change)));
+  const gone = new Set(removed.length === 0 ? [] : removed.map(memberFinder(state, members, change)));
   const left = members.filter((member) => !gone.has(member));
   const came = placesOf(state, added, change);
   // A member that is stored by its address may have moved here since.
@@ -134,19 +134,22 @@ function known({ queries }: PlanContext, ids: readonly number[]): readonly numbe
 }
 
 /** A reference with a GUID names exactly one member, also where a removed one had the same address. */
-function memberNamed(state: PlanContext, members: readonly Place[], name: string, { domains }: Naming): Place {
-  const wanted = identityOf(settled(state, name));
-  const exact = guidIn(name) === undefined ? undefined : members.find((member) => identityOf(member) === wanted);
-  if (exact !== undefined) return exact;
-  const address = addressIn(name);
-  const [here, key] = [state.queries.mailboxByAddress(address), canonicalAddress(address)];
-  const isKnown = here !== undefined && (isInDomains(domains, here.address) || canonicalAddress(here.address) === key);
-  if (isKnown && members.includes(here.id)) return here.id;
-  // A domain administrator knows a member outside her domains only by its stored address.
-  const byAddress = (member: string): Place => identityOf(isInDomains(domains, address) ? member : addressIn(member));
-  const elsewhere = members.find((member) => !isHere(member) && byAddress(member) === key);
-  if (elsewhere !== undefined) return elsewhere;
-  throw new Problem('MemberUnknown', `Cannot take ${address} out of the group: it is not a member.`);
+function memberFinder(state: PlanContext, members: readonly Place[], { domains }: Naming): (name: string) => Place {
+  const byIdentity = Map.groupBy(members, identityOf);
+  const byAddress = Map.groupBy(sorted(members).elsewhere, (member) => identityOf(addressIn(member)));
+  return (name) => {
+    const exact = guidIn(name) === undefined ? undefined : byIdentity.get(identityOf(settled(state, name)))?.[0];
+    if (exact !== undefined) return exact;
+    const address = addressIn(name);
+    const [here, key] = [state.queries.mailboxByAddress(address), canonicalAddress(address)];
+    const isKnown =
+      here !== undefined && (isInDomains(domains, here.address) || canonicalAddress(here.address) === key);
+    if (isKnown && byIdentity.has(here.id)) return here.id;
+    // A domain administrator knows a member outside her domains only by its stored address.
+    const elsewhere = (isInDomains(domains, address) ? byIdentity : byAddress).get(key)?.[0];
+    if (elsewhere !== undefined) return elsewhere;
+    throw new Problem('MemberUnknown', `Cannot take ${address} out of the group: it is not a member.`);
+  };
 }
 
 /** An id of this storage group, or a reference to a recipient elsewhere. */

@@ -162,3 +162,15 @@ test('people: removed 30 days ago: gone for good with everything, step by step, 
   assert.equal(left?.['n'], 0);
   assertReplays(world);
 });
+
+test('groups: all members elsewhere are removed at once: the work grows in proportion to their number', async (t) => {
+  const { recipients } = makeWorld().store;
+  const members = Array.from({ length: 200 }, (_, number) => `m${number}@elsewhere.test`);
+  const { id } = await recipients.createGroup({ address: 'all@example.test', displayName: '' }, members, members);
+  const matches = t.mock.method(RegExp.prototype, 'test').mock;
+  await recipients.changeMembers(id, { added: [], removed: members });
+  const count = matches.callCount();
+  matches.restore();
+  assert.equal(recipients.recipients(id), undefined);
+  assert.ok(count > 0 && count < 100 * members.length, `${count} patterns were matched`);
+});
