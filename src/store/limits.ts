@@ -105,6 +105,8 @@ export const REMOVED_MAILBOX_RETENTION_MS = 30 * DAY_MS;
  * message of up to `repeatedBytes` is stored with each such slice, and a longer one once.
  */
 export const DELIVERY_TURN = { steps: 500, mailboxes: 250, repeatedBytes: 16 * KIB };
+/** Deliveries that took several turns, and whose retries are answered without a new plan. */
+export const REMEMBERED_LONG_DELIVERIES = 64;
 /** The inboxes that one message is delivered to: a group's members, and further recipients. */
 export const MAX_DELIVERY_INBOXES = 11_000;
 /** Members of a group, including those of nested groups. */

@@ -87,7 +87,7 @@ export class Deliverer {
     const outcome = await this.#untilPlanned(atOnce);
     const results =
       outcome === TOO_LONG
-        ? await longDeliveries.attempts.run(this.#delivery.deliveryId.toString('hex'), () => this.#deliverInTurns())
+        ? await longDeliveries.attempt(this.#delivery, (recipients) => this.#deliverInTurns(recipients))
         : outcome;
     for (const failure of this.#failures.values()) await this.#notifyOwner(failure);
     return results;
@@ -108,7 +108,7 @@ export class Deliverer {
   }
 
   #planAtOnce(state: PlanContext): Plan<readonly DeliveryResult[] | typeof TOO_LONG | undefined> {
-    const step = advance(this.#plan(state), DELIVERY_TURN.steps);
+    const step = advance(this.#plan(state, this.#delivery), DELIVERY_TURN.steps);
     if (step.done !== true) return { facts: [], result: TOO_LONG };
     if (step.value === undefined) return { facts: [], result: undefined };
     const { audience, results } = step.value;
@@ -116,13 +116,13 @@ export class Deliverer {
     return { facts: audience.facts(state), result: results };
   }
 
-  async #deliverInTurns(): Promise<readonly DeliveryResult[]> {
+  async #deliverInTurns(recipients: readonly string[]): Promise<readonly DeliveryResult[]> {
     // All long deliveries together take one step in each turn.
     const port = { ...this.#parts.port, yieldTurn: () => this.#parts.scripts.nextTurn() };
     const long = new LongDelivery(port, this.#delivery, this.#purged, this.#parts.longDeliveries);
     try {
       const results = await this.#untilPlanned(async () => {
-        const plan = await this.#planInTurns(port);
+        const plan = await this.#planInTurns(port, { ...this.#delivery, recipients });
         return plan && (await long.record(plan.audience)) ? plan.results : undefined;
       });
       this.#how.onPlanned?.(long.destinations);
@@ -132,10 +132,10 @@ export class Deliverer {
     }
   }
 
-  async #planInTurns(port: ChangePort): Promise<DeliveryPlan | undefined> {
+  async #planInTurns(port: ChangePort, delivery: Delivery): Promise<DeliveryPlan | undefined> {
     try {
       await port.yieldTurn();
-      return await stepsInTurns(port, this.#plan(port.state()), DELIVERY_TURN.steps);
+      return await stepsInTurns(port, this.#plan(port.state(), delivery), DELIVERY_TURN.steps);
     } catch (error) {
       // A mailbox was removed between two steps.
       if (isProblem(error, 'MailboxNotFound')) return undefined;
@@ -144,9 +144,9 @@ export class Deliverer {
   }
 
   /** Undefined if other work must be done first. */
-  *#plan(state: PlanContext): Steps<DeliveryPlan | undefined> {
+  *#plan(state: PlanContext, delivery: Delivery): Steps<DeliveryPlan | undefined> {
     this.#failures.clear();
-    const plan = yield* planDelivery(state, this.#delivery, this.#fateOf(state), this.#senders);
+    const plan = yield* planDelivery(state, delivery, this.#fateOf(state), this.#senders);
     const isPending =
       this.#scripts.hasPutOff ||
       this.#senders.isPending ||

@@ -58,7 +58,7 @@ test('long delivery: a group of 3,000: no turn reads or fills more than a slice 
   const lookups = t.mock.method(RecipientTables.prototype, 'recipientsOf').mock;
   await world.store.recipients.createGroup({ address: GROUP, displayName: '' }, members);
   assert.ok(lookups.callCount() < 10, 'the checks for loops and size skip plain members');
-  lookups.restore();
+  lookups.resetCalls();
   const reads = (['mailboxById', 'folderByName'] as const).map((name) => t.mock.method(Queries.prototype, name).mock);
   let mostReads = 0;
   const endTurn = (): void => {
@@ -67,12 +67,15 @@ test('long delivery: a group of 3,000: no turn reads or fills more than a slice 
   };
   onTurns(t, world, endTurn);
   assert.equal(world.store.recipients.refusal(GROUP, 100), undefined);
+  assert.equal(lookups.callCount(), 0, 'a check that has one turn does not read the members');
   endTurn();
   assert.deepEqual(await world.store.recipients.sending.targetsOf([GROUP]), []);
   endTurn();
   const first = world.journal.records.length;
+  lookups.resetCalls();
   assert.equal((await world.store.deliver(MAIL))[0]?.outcome, 'delivered');
   endTurn();
+  assert.equal(lookups.calls.filter(({ result }) => result !== undefined).length, 1, 'the members are read once');
   assert.ok(mostReads < 600, `${mostReads} reads in one turn`);
   const facts = world.journal.records.slice(first).map(({ kind, payload }) => decodeFact(kind, payload));
   assert.deepEqual(
@@ -185,3 +188,21 @@ for (const [situation, level, bodies] of [
       .get(100_000);
     assert.deepEqual(references, [MEMBERS.length + 1]);
   });
+
+test('long delivery: the hub times out and retries: only the refused recipients are planned again', async (t) => {
+  const world = await groupWorld(t);
+  const late = 'late@example.test';
+  const mail = letter(1, { recipients: [GROUP, late, ...MEMBERS] });
+  const outcomes = async () => (await world.store.deliver(mail)).map(({ outcome }) => outcome).join();
+  const lookups = t.mock.method(Queries.prototype, 'folderByName').mock;
+  const expected = (others: string, ofLate: string) => [others, ofLate, ...MEMBERS.map(() => others)].join();
+  assert.deepEqual(await Promise.all([outcomes(), outcomes()]), [
+    expected('delivered', 'refused'),
+    expected('duplicate', 'refused'),
+  ]);
+  await makeMailbox(world.store, late);
+  lookups.resetCalls();
+  assert.equal(await outcomes(), expected('duplicate', 'delivered'));
+  assert.ok(lookups.callCount() < MEMBERS.length, `${lookups.callCount()} inboxes were looked up`);
+  assert.deepEqual([countsOf(world), mailOf(world, late).length, sentTo(world)], [ONCE, 1, [OUTSIDER]]);
+});

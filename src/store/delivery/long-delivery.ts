@@ -5,15 +5,18 @@
  * retry after any record skips what is done. A mailbox whose plan is outdated by its turn is left to the next plan. It
  * may have become a recipient elsewhere, so that mail waits for a plan of which nothing is outdated.
  */
+import { present } from '../../base/assert.ts';
 import { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
 import { Mutex } from '../../base/async/mutex.ts';
+import { BoundedMap } from '../../base/bounded-map.ts';
+import { sha256 } from '../../base/checksum.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
-import type { Delivery } from '../../mail/transit/delivery.ts';
+import type { Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
 import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import type { ChangePort, Incoming, Plan } from '../change-port.ts';
 import { mailboxesServed } from '../idempotency/known-delivery.ts';
-import { DELIVERY_TURN } from '../limits.ts';
+import { DELIVERY_TURN, REMEMBERED_LONG_DELIVERIES } from '../limits.ts';
 import type { Destination, Folder, Mailbox } from '../mail-types.ts';
 import type { PlanContext } from '../plan-context.ts';
 import type { Audience } from './audience.ts';
@@ -23,9 +26,34 @@ import type { PurgedMail } from './purged-mail.ts';
 /** What the long deliveries of a storage group share. */
 export class LongDeliveries {
   /** By delivery id. A retry that met half of the scripts' marks would send the other half of the redirects again. */
-  readonly attempts = new KeyedSemaphore<string>();
+  readonly #attempts = new KeyedSemaphore<string>();
+  /** By a hash of the delivery's id and trace: the recipients that need nothing more. */
+  readonly #finished = new BoundedMap<string, ReadonlySet<string>>(REMEMBERED_LONG_DELIVERIES);
   /** Held until a slice is committed, because the changes of others wait behind all records that are under way. */
   readonly slices = new Mutex();
+
+  /**
+   * Calls `deliver` with the recipients that no earlier attempt has finished. Planning them again could outlast the
+   * hub's timeout, like the first attempt, and the hub would then retry for ever.
+   */
+  attempt(
+    { deliveryId, trace, recipients }: Delivery,
+    deliver: (recipients: readonly string[]) => Promise<readonly DeliveryResult[]>,
+  ): Promise<readonly DeliveryResult[]> {
+    const key = sha256(deliveryId, Buffer.from(trace)).toString('hex');
+    return this.#attempts.run(deliveryId.toString('hex'), async () => {
+      const finished = this.#finished.get(key) ?? new Set();
+      const open = recipients.filter((each) => !finished.has(each));
+      const planned = (open.length === 0 ? [] : await deliver(open)).values();
+      const results = recipients.map((recipient): DeliveryResult => {
+        if (finished.has(recipient)) return { recipient, outcome: 'duplicate' };
+        return present(planned.next().value, 'A plan has a result for each recipient');
+      });
+      const accepted = results.flatMap(({ recipient, outcome }) => (outcome === 'refused' ? [] : recipient));
+      this.#finished.set(key, finished.union(new Set(accepted)));
+      return results;
+    });
+  }
 }
 
 export class LongDelivery {
@@ -103,15 +131,15 @@ export class LongDelivery {
 /** Reads the next UIDs again. Undefined if the mailbox or a folder is gone. */
 function withPresentFolders({ queries }: PlanContext, share: Share): Share | undefined {
   const { mailbox, fate } = share;
-  const present = ({ id, name, mailboxId }: Folder): Folder | undefined => {
+  const current = ({ id, name, mailboxId }: Folder): Folder | undefined => {
     const folder = queries.folderById(id);
     return folder?.name === name && (mailboxId === mailbox.id || queries.mailboxById(mailboxId)) ? folder : undefined;
   };
   const filed = fate.filed.flatMap((each) => {
-    const folder = present(each.folder);
+    const folder = current(each.folder);
     return folder === undefined ? [] : { ...each, folder };
   });
-  const hiddenIn = fate.hiddenIn && present(fate.hiddenIn);
+  const hiddenIn = fate.hiddenIn && current(fate.hiddenIn);
   const isWhole = filed.length === fate.filed.length && (hiddenIn === undefined) === (fate.hiddenIn === undefined);
   return isWhole && queries.mailboxById(mailbox.id) ? { ...share, fate: { ...fate, filed, hiddenIn } } : undefined;
 }

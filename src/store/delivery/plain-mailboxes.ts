@@ -84,7 +84,7 @@ export class PlainMailboxes {
   #find(address: string): Mailbox | undefined {
     const queries = this.#queries;
     const mailbox = mailboxFor(queries, address);
-    if (mailbox === undefined || queries.recipients.recipientsOf(mailbox.id) !== undefined) return undefined;
+    if (mailbox === undefined || queries.recipients.hasMoreRecipients(mailbox.id, 0)) return undefined;
     const { storageBytes, messages } = this.#mailboxState.quota(mailbox.id) ?? {};
     const isUnlimited = storageBytes === UNLIMITED && messages === UNLIMITED;
     return isUnlimited && queries.folderByName(mailbox.id, INBOX) !== undefined ? mailbox : undefined;

@@ -369,7 +369,10 @@ function* recipientsWithInbox(
   planner?: SharePlanner,
 ): Steps<Found | undefined> {
   if (named === undefined) return yield* withInboxes(state, []);
-  if (state.queries.recipients.recipientsOf(named.id) === undefined) return yield* withInboxes(state, [named]);
+  if (!state.queries.recipients.hasMoreRecipients(named.id, 0)) return yield* withInboxes(state, [named]);
+  // A long list is read in the next turn. A caller that has only one turn could not finish it, and so does not read it.
+  if (state.queries.recipients.hasMoreRecipients(named.id, DELIVERY_TURN.steps))
+    for (let step = 0; step < DELIVERY_TURN.steps; step++) yield;
   const found = yield* recipientsOf(state.queries, [named.id], isJunk, planner);
   return (
     found && { ...(yield* withInboxes(state, found.mailboxes)), away: found.elsewhere, fallbacks: found.fallbacks }

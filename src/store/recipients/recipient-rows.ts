@@ -46,6 +46,12 @@ export abstract class RecipientRows {
   abstract arrivingFolder(mailboxId: number, sourceFolderId: number): number | undefined;
   protected abstract movingId(kind: MovingKind, addressKey: string): number | undefined;
 
+  /** Whether one of the two lists of `recipientsOf` has more than `count` entries. */
+  hasMoreRecipients(id: number, count: number): boolean {
+    const { recipientIds = [], elsewhere = [] } = this.recipientsOf(id) ?? {};
+    return Math.max(recipientIds.length, elsewhere.length) > count;
+  }
+
   /** Where mail goes for an address whose mailbox has moved away from here. */
   departureOf(address: string): { readonly mailboxId: number; readonly storageGroup: string } | undefined {
     const mailboxId = this.#moving('moved', address);

@@ -17,6 +17,7 @@ import type { NamedAddress } from './recipient-facts.ts';
 import { type Move, RecipientRows, type Removal } from './recipient-rows.ts';
 
 const ITS = 'mailbox = ?';
+const AT_PLACE = 'mailbox = ? AND place = ?';
 const HELD = 'address_key = ? AND is_held';
 const MOVING = 'kind = ? AND address_key = ?';
 const FROM_FOLDER = 'mailbox = ? AND source_folder = ?';
@@ -74,6 +75,12 @@ export class RecipientTables extends RecipientRows {
     return recipientIds.length + elsewhere.length === 0
       ? undefined
       : { keepsCopy: row[1] === 1, recipientIds, elsewhere };
+  }
+
+  /** Reads one row of each list. */
+  override hasMoreRecipients(id: number, count: number): boolean {
+    if (this.#forwarding.where(ITS, id).length === 0) return false;
+    return [this.#recipients, this.#elsewhere].some((list) => list.where(AT_PLACE, id, count).length > 0);
   }
 
   whoSendOnTo(id: number): number[] {
