@@ -13,7 +13,7 @@ const mailboxChanges = defineJmapMethod('Mailbox/changes', {
   arguments: changesArguments,
   async run({ sinceState, maxChanges }, context) {
     const emails = await openEmails(context.account, context.mailbox.id);
-    const found = await emails.mailboxChanges(mailboxOutline(context), sinceState, pageSize(maxChanges));
+    const found = await emails.mailboxChanges(await mailboxOutline(context), sinceState, pageSize(maxChanges));
     const { hasOnlyCounts, ...changes } = known(found);
     return { oldState: sinceState, ...changes, updatedProperties: hasOnlyCounts ? Object.keys(NO_COUNTS) : null };
   },
@@ -28,7 +28,7 @@ export const mailTypes: readonly PushedType[] = TYPES.map((name) => ({
   capability: MAIL,
   async state(context) {
     const emails = await openEmails(context.account, context.mailbox.id, 'recent');
-    return name === 'Mailbox' ? await emails.mailboxState(mailboxOutline(context)) : emails.state(name);
+    return name === 'Mailbox' ? await emails.mailboxState(await mailboxOutline(context)) : emails.state(name);
   },
 }));
 

@@ -15,7 +15,7 @@ export const mailboxGet = defineJmapMethod('Mailbox/get', {
     // Emails can be counted from the messages, but threads only from the index.
     const countsThreads = args.properties?.some((name) => name.endsWith('Threads')) ?? true;
     const emails = await openEmails(context.account, context.mailbox.id, countsThreads ? 'all' : 'recent');
-    const outline = mailboxOutline(context);
+    const outline = await mailboxOutline(context);
     const entries = new Map(outline.map((entry) => [entry.id, entry]));
     return await standardGet(args, context, {
       state: await emails.mailboxState(outline),

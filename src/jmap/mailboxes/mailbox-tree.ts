@@ -2,7 +2,7 @@
 import { HIERARCHY_SEPARATOR } from '../../mail/mailbox-name.ts';
 import type { Folder } from '../../store/mail-types.ts';
 import type { AccountContext } from '../core/method.ts';
-import { folderEntry, type MailboxEntry, mailboxOutline, placeholderId } from './outline.ts';
+import { folderEntry, type MailboxEntry, placeholderId } from './outline.ts';
 
 export class MailboxTree {
   /** At the start of the call. Parents precede their children. */
@@ -12,9 +12,9 @@ export class MailboxTree {
   readonly #childIds = new Map<string | null, Set<string>>();
   readonly #takenRoles = new Set<string | null>();
 
-  constructor(context: AccountContext) {
+  constructor(context: AccountContext, outline: readonly MailboxEntry[]) {
     this.#context = context;
-    this.outline = mailboxOutline(context);
+    this.outline = outline;
     for (const entry of this.outline) this.#add(entry);
   }
 

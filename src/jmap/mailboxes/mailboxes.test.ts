@@ -1,7 +1,10 @@
 /** Mailbox/get, /set, /query and /queryChanges, compared with the folders that IMAP shows. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { countInTurns } from '../../base/testing/count-in-turns.ts';
+import { Account } from '../../mailbox/account/account.ts';
 import { folderObjectId } from '../../mailbox/account/object-ids.ts';
+import { TimeSlice } from '../../mailbox/account/time-slice.ts';
 import { move } from '../../store/testing/store-moves.ts';
 import { newMessage } from '../../store/testing/store-world.ts';
 import { folderOf } from '../testing/emails.ts';
@@ -180,4 +183,44 @@ test('Mailbox/changes: empty folders: cost no record, and their first message is
     changes.map(({ updated }) => updated),
     [[idOf(jo, 'F1'), idOf(jo, 'F2')], [idOf(jo, 'F1')]],
   );
+});
+
+test('Mailbox/get: a rename and a revocation while it yields: the list is that of one moment, and /changes follows', async (t) => {
+  const world = await JmapWorld.start(t);
+  const [jo, kim] = [await world.addUser('jo@example.org'), await world.addUser('kim@example.org')];
+  const { accountId, store, mailbox } = jo;
+  const grant = (name: string, rights: string) =>
+    store.settings.setRights(folderOf(jo, name).id, { granteeId: kim.mailbox.id, rights });
+  for (const name of ['Old', 'Old/A', 'Old/B', 'Sorted']) {
+    await store.createFolder(mailbox.id, name);
+    await grant(name, 'lr');
+  }
+  await kim.call('Mailbox/set', { accountId, update: { [idOf(jo, 'Sorted')]: { sortOrder: 1 } } });
+  t.mock.method(TimeSlice.prototype, 'isOver', () => true);
+  const subscriptions = t.mock.method(Account.prototype, 'subscriptions').mock;
+  subscriptions.mockImplementationOnce(() => {
+    queueMicrotask(() => void Promise.all([store.renameFolder(mailbox.id, 'Old', 'New'), grant('Sorted', '')]));
+    return [];
+  });
+  const { list, state } = await kim.call('Mailbox/get', { accountId });
+  assert.deepEqual(
+    list.map(({ name }: Json) => name),
+    ['Old', 'A', 'B', 'Sorted'],
+  );
+  const { updated, destroyed } = await kim.call('Mailbox/changes', { accountId, sinceState: state });
+  assert.ok(updated.includes(idOf(jo, 'New')));
+  assert.deepEqual(destroyed, [idOf(jo, 'Sorted')]);
+});
+
+test('Mailbox/query: many folders: their entries are hashed in many turns', async (t) => {
+  const jo = await (await JmapWorld.start(t)).addUser('jo@example.org');
+  for (let index = 0; index < 400; index++) await jo.store.createFolder(jo.mailbox.id, `F${index}`);
+  t.mock.method(TimeSlice.prototype, 'isOver', () => true);
+  const [{ work, most }, stringify] = [countInTurns(t), JSON.stringify];
+  t.mock.method(JSON, 'stringify', (value: Json) => {
+    if (value?.myRights !== undefined) work(1);
+    return stringify(value);
+  });
+  assert.equal((await jo.call('Mailbox/query')).ids.length, 406);
+  assert.ok(most() > 0 && most() < 400, `${most()} entries in one turn`);
 });

@@ -1,4 +1,5 @@
 /** The folders of an account as JMAP Mailboxes (RFC 8621 2), without their counts. */
+import type { Steps } from '../../base/async/turns.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { HIERARCHY_SEPARATOR, INBOX, parentNames } from '../../mail/mailbox-name.ts';
 import { folderObjectId, folderObjectIds } from '../../mailbox/account/object-ids.ts';
@@ -29,32 +30,47 @@ export interface MailboxEntry extends OutlineEntry {
   };
 }
 
-/** Parents precede their children. */
-export function mailboxOutline(context: AccountContext): MailboxEntry[] {
+/** Parents precede their children. All folders are read in the first step, so a concurrent rename is not seen in part. */
+export function mailboxOutline(context: AccountContext): Promise<MailboxEntry[]> {
+  return context.account.slice.through(outlineInSteps(context));
+}
+
+function* outlineInSteps(context: AccountContext): Steps<MailboxEntry[]> {
   const { account, store, mailbox } = context;
-  const folders = new Map(context.folders().map((folder) => [folder.name, folder]));
+  const listed = context.folders();
   const subscriptions = new Set(account.subscriptions().map((name) => name.normalize()));
-  const isSubscribed = (folder: Folder): boolean => subscriptions.has(account.nameOf(folder).normalize());
-  const subscribedPaths = folders.values().flatMap((folder) => (isSubscribed(folder) ? withParents(folder.name) : []));
-  const aboveSubscribed = new Set(subscribedPaths);
-  const entries = new Map<string, MailboxEntry>();
-  const ids = folderObjectIds(store, mailbox, [...folders.values()]);
+  const subscribed = new Set(listed.filter((folder) => subscriptions.has(account.nameOf(folder).normalize())));
+  const ids = folderObjectIds(store, mailbox, listed);
   const annotatedIds = store.settings.annotatedFolderIds(mailbox.id, account.mailboxId);
-  const roles = new Set<string | null>();
-  for (const path of new Set(folders.keys().flatMap(withParents))) {
-    const folder = folders.get(path);
+  const folders = new Map<string, Folder | undefined>();
+  const aboveSubscribed = new Set<string>();
+  for (const folder of listed) {
+    for (const path of parentNames(folder.name)) {
+      if (!folders.has(path)) folders.set(path, undefined);
+      if (subscribed.has(folder)) aboveSubscribed.add(path);
+    }
+    folders.set(folder.name, folder);
+    if (account.slice.isOver()) yield;
+  }
+  const entries = new Map<string, MailboxEntry>();
+  const roles = new Set<string>();
+  for (const [path, folder] of folders) {
     const parentId = entries.get(path.slice(0, Math.max(0, path.lastIndexOf(HIERARCHY_SEPARATOR))))?.id ?? null;
+    // The right to read the annotations may have been revoked since the first step.
+    const isAnnotated = folder !== undefined && annotatedIds.has(folder.id) && hasAll(account.rightsIn(folder), 'l');
     const entry = folder
       ? folderEntry(
           context,
           folder,
-          { parentId, isSubscribed: isSubscribed(folder) },
-          { id: ids.get(folder.id), isAnnotated: annotatedIds.has(folder.id) },
+          { parentId, isSubscribed: subscribed.has(folder) },
+          { id: ids.get(folder.id), isAnnotated },
         )
       : placeholderEntry(context, path, { parentId, isSubscribed: aboveSubscribed.has(path) });
     // An IMAP client can store the same role for several folders.
-    const isRepeated = roles.size === roles.add(entry.properties.role).size;
+    const { role } = entry.properties;
+    const isRepeated = role !== null && roles.size === roles.add(role).size;
     entries.set(path, isRepeated ? { ...entry, properties: { ...entry.properties, role: null } } : entry);
+    if (account.slice.isOver()) yield;
   }
   return [...entries.values()];
 }
@@ -100,10 +116,6 @@ export function placeholderId(path: string): string {
 /** The name of the Mailbox with this path. */
 function nameOf(path: string): string {
   return path === INBOX ? 'Inbox' : path.slice(path.lastIndexOf(HIERARCHY_SEPARATOR) + 1).normalize();
-}
-
-function withParents(path: string): string[] {
-  return [...parentNames(path), path];
 }
 
 function rightsOf(letters: string, isInbox: boolean) {

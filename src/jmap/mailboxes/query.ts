@@ -24,7 +24,7 @@ export const mailboxQuery = defineJmapMethod('Mailbox/query', {
   arguments: { ...queryArguments, ...treeArguments },
   async run(args, context) {
     const emails = await openEmails(context.account, context.mailbox.id, 'recent');
-    const outline = mailboxOutline(context);
+    const outline = await mailboxOutline(context);
     // /queryChanges does not take the tree options as arguments, so the state carries them.
     const queryState = `${Number(args.sortAsTree)}${Number(args.filterAsTree)}${await emails.mailboxState(outline)}`;
     return { queryState, canCalculateChanges: true, ...queryWindow(args, select(outline, args), context) };
@@ -36,7 +36,7 @@ export const mailboxQueryChanges = defineJmapMethod('Mailbox/queryChanges', {
   arguments: queryChangesArguments,
   async run(args, context) {
     const emails = await openEmails(context.account, context.mailbox.id);
-    const outline = mailboxOutline(context);
+    const outline = await mailboxOutline(context);
     const options = args.sinceQueryState.slice(0, 2);
     const ids = select(outline, { ...args, sortAsTree: options[0] === '1', filterAsTree: options[1] === '1' });
     const changes = await emails.mailboxChanges(outline, args.sinceQueryState.slice(2), Number.MAX_SAFE_INTEGER);

@@ -39,7 +39,7 @@ export const mailboxSet = defineJmapMethod('Mailbox/set', {
   arguments: { ...setArguments, onDestroyRemoveEmails: v.nullish(v.boolean(), false) },
   async run(args, context) {
     const emails = await openEmails(context.account, context.mailbox.id, args.ifInState === null ? 'recent' : 'all');
-    const tree = new MailboxTree(context);
+    const tree = new MailboxTree(context, await mailboxOutline(context));
     const call = { ...context, tree, emails };
     let hasStarted = false;
     const placeholderIds = new Set(tree.outline.flatMap(({ id, folder }) => (folder === undefined ? id : [])));
@@ -48,7 +48,7 @@ export const mailboxSet = defineJmapMethod('Mailbox/set', {
         await emails.refresh();
         const isCurrent = !hasStarted;
         hasStarted = true;
-        return await emails.mailboxState(isCurrent ? tree.outline : mailboxOutline(context));
+        return await emails.mailboxState(isCurrent ? tree.outline : await mailboxOutline(context));
       },
       parentProperty: 'parentId',
       create: (record, creationId) => create(call, record, creationId).catch(explainRefusal),

@@ -168,7 +168,7 @@ export class EmailView implements Emails {
   /** With gaps, the state ends in another tag, so its changes list every Mailbox, as after a change of rights. */
   async mailboxState(outline: readonly OutlineEntry[]): Promise<string> {
     const counts = [...this.#coverage].map(([id, gaps]) => `${id} ${gaps.totalEmails} ${gaps.unreadEmails}`).sort();
-    const state = await new MailboxStates(this.#index, this.#log, this.mailboxId).state(outline);
+    const state = await new MailboxStates(this.#index, this.#log, this.#scope).state(outline);
     return counts.length === 0 ? state : `${state}p${shortHash(counts.join())}`;
   }
 
@@ -177,7 +177,7 @@ export class EmailView implements Emails {
     sinceState: string,
     maxChanges: number,
   ): Promise<MailboxChanges | undefined> {
-    const states = new MailboxStates(this.#index, this.#log, this.mailboxId);
+    const states = new MailboxStates(this.#index, this.#log, this.#scope);
     return await states.changes(await states.state(outline), sinceState, maxChanges);
   }
 

@@ -27,6 +27,8 @@ export const emailLimits = {
   changes: 20_000,
   /** Earlier lists of Mailboxes that are stored for one mailbox: as many as fit into `bytes`, within these counts. */
   outlines: { min: 4, max: 200, bytes: MIB },
+  /** The Mailboxes that are hashed between two chances to yield. */
+  outlineEntriesPerStep: 128,
   /** The longest list that a state carries itself, before compression: about 900 folders. */
   inlineOutlineBytes: 64 * KIB,
   /** Pending UID ranges of one mailbox. More are merged into one range per folder. */

@@ -5,24 +5,31 @@
  *   state         HASH_LOGSTATE, or LIST_LOGSTATE if the list could not be stored (outline-entries.ts)
  *   within pages  FROM.TO.OFFSET, where FROM and TO are states, and OFFSET counts the changes already reported
  */
-import { type ChangeLog, classify, type Existence, IMPACT_OF, shortHash } from './change-log.ts';
+import { mapInTurns } from '../../base/async/turns.ts';
+import { type ChangeLog, classify, type Existence, IMPACT_OF, type Scope, shortHash } from './change-log.ts';
 import type { EmailIndex } from './email-index.ts';
 import type { MailboxChanges, OutlineEntry } from './emails.ts';
+import { emailLimits } from './limits.ts';
 import { decodeInline, encodeInline, type SavedEntry } from './outline-entries.ts';
 
 export class MailboxStates {
   readonly #index: EmailIndex;
   readonly #log: ChangeLog;
   readonly #mailboxId: number;
+  readonly #pacer: Scope['pacer'];
 
-  constructor(index: EmailIndex, log: ChangeLog, mailboxId: number) {
+  constructor(index: EmailIndex, log: ChangeLog, { mailboxId, pacer }: Scope) {
+    this.#pacer = pacer;
     this.#index = index;
     this.#log = log;
     this.#mailboxId = mailboxId;
   }
 
   async state(outline: readonly OutlineEntry[]): Promise<string> {
-    const saved = outline.map(
+    const saved = await mapInTurns(
+      outline,
+      emailLimits.outlineEntriesPerStep,
+      this.#pacer.step,
       ({ id, folderId = 0, properties }): SavedEntry => [id, [folderId, shortHash(JSON.stringify(properties))]],
     );
     const entries = JSON.stringify(saved);
