@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import * as v from 'valibot';
+import { runToEnd } from '../base/async/turns.ts';
 import { sampled } from '../base/testing/sample.ts';
 import { matchesFilter } from './filter.ts';
 import { ALL_TIME, type CalendarFilter, calendarFilter, type PropFilter } from './filter-schema.ts';
@@ -135,30 +136,34 @@ const SERIES = objectOf(
 );
 
 test('calendar data: expand: single occurrences in UTC, without rules and zones', () => {
-  const lines = selectData(SERIES, { expand: between('2027-03-27', '2027-03-30') }).split('\r\n');
+  const lines = runToEnd(selectData(SERIES, { expand: between('2027-03-27', '2027-03-30') })).split('\r\n');
   const times = (day: string, hour: number) =>
     `DTSTART:202703${day}T0${hour}0000Z|DTEND:202703${day}T0${hour + 1}0000Z|RECURRENCE-ID:202703${day}T0${hour}0000Z`;
   const expected = [times('27', 8), times('28', 7)].map((own) => event(`SUMMARY:Usual|${own}`));
   assert.equal(lines.slice(3, -2).join('|'), expected.join('|'));
   const allDay = objectOf(event('DTSTART:20270101|RRULE:FREQ=YEARLY'));
-  const text = selectData(allDay, { expand: between('2028-01-01', '2028-01-02') }, 'Asia/Tokyo');
+  const text = runToEnd(selectData(allDay, { expand: between('2028-01-01', '2028-01-02') }, 'Asia/Tokyo'));
   assert.match(text, /DTSTART;VALUE=DATE:20280101\r\nDTEND;VALUE=DATE:20280102\r\nRECURRENCE-ID;VALUE=DATE:20280101/);
 });
 
 test('calendar data: expanding a large event many times: refused', () => {
   const object = objectOf(event(`DTSTART:${NINE}|RRULE:FREQ=DAILY|DESCRIPTION:${'a'.repeat(100_000)}`));
-  assert.throws(() => selectData(object, { expand: between('2027-01-01', '2028-01-01') }), { code: 'max-instances' });
+  assert.throws(() => runToEnd(selectData(object, { expand: between('2027-01-01', '2028-01-01') })), {
+    code: 'max-instances',
+  });
 });
 
 test('calendar data: limit-recurrence-set: keeps an override for its old and its new time', () => {
   const keeps = (day: string) =>
-    selectData(SERIES, { limitRecurrenceSet: between(day, `${day}T23:00`) }).includes('Moved');
+    runToEnd(selectData(SERIES, { limitRecurrenceSet: between(day, `${day}T23:00`) })).includes('Moved');
   assert.deepEqual(['2027-03-28', '2027-03-29', '2027-06-01'].map(keeps), [false, true, true]);
 });
 
 test('calendar data: chosen components and properties: nothing else', () => {
   const props = [{ name: 'summary' }, { name: 'UID', noValue: true }];
-  const text = selectData(SERIES, { comp: { name: 'VCALENDAR', props: [], comps: [{ name: 'VEVENT', props }] } });
+  const text = runToEnd(
+    selectData(SERIES, { comp: { name: 'VCALENDAR', props: [], comps: [{ name: 'VEVENT', props }] } }),
+  );
   const expected = ['BEGIN:VCALENDAR', event('SUMMARY:Usual', ''), event('SUMMARY:Moved', ''), 'END:VCALENDAR|'];
   assert.equal(text.replaceAll('\r\n', '|'), expected.join('|'));
 });

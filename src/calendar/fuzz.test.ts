@@ -1,6 +1,7 @@
 /** Seeded mutations of valid objects: each is refused by name, or works in every function with consistent answers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runToEnd } from '../base/async/turns.ts';
 import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { sampled } from '../base/testing/sample.ts';
@@ -78,8 +79,11 @@ function checkQueries(object: CalendarObject, range: TimeRange, zone: string): v
   busyPeriods(object, range, { floatingZone: zone });
   const found = occurrences(object, range, zone);
   if (object.componentType === 'VEVENT') assert.equal(isMatch, found.length > 0);
-  assert.equal(selectData(object, { expand: range }, zone).includes(`BEGIN:${object.componentType}`), isMatch);
-  parseCalendarObject(selectData(object, { limitRecurrenceSet: ALL_TIME }, zone));
+  assert.equal(
+    runToEnd(selectData(object, { expand: range }, zone)).includes(`BEGIN:${object.componentType}`),
+    isMatch,
+  );
+  parseCalendarObject(runToEnd(selectData(object, { limitRecurrenceSet: ALL_TIME }, zone)));
   for (const occurrence of found.slice(0, 2)) {
     if (occurrence.recurrenceIdMs === undefined) continue;
     assert.deepEqual(occurrenceAt(object, occurrence.recurrenceIdMs, zone), occurrence);

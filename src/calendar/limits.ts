@@ -52,6 +52,8 @@ export const calendarLimits = {
   fileLinesPerStep: 5_000,
   /** Printing busy time yields after this many periods. */
   periodsPerStep: 500,
+  /** An expansion yields after this many occurrences. */
+  occurrencesPerStep: 100,
   cachedDayPatterns: 1_000,
   cachedRuleEnds: 10_000,
   cachedZoneTransitions: 200_000,

@@ -1,5 +1,6 @@
 /** The calendar-data of a report (RFC 4791 9.6): chosen parts, expanded occurrences, or only the relevant overrides. */
 import type ICAL from 'ical.js';
+import type { Steps } from '../base/async/turns.ts';
 import { tooManyInstances } from './budget.ts';
 import type { CalendarObject } from './calendar-object.ts';
 import { printJcal, printProperties, wrap } from './content-lines.ts';
@@ -76,7 +77,7 @@ function occurrencePrinter(series: Series, source: Jcal, form: CalendarTime, sel
   };
 }
 
-function expand(object: CalendarObject, series: Series, range: TimeRange, selection: Selection): string {
+function* expand(object: CalendarObject, series: Series, range: TimeRange, selection: Selection): Steps<string> {
   const printed: { startMs: number; text: string }[] = [];
   let characters = 0;
   for (const component of object.components) {
@@ -95,6 +96,7 @@ function expand(object: CalendarObject, series: Series, range: TimeRange, select
       const count = printed.push({ startMs: occurrence.startMs, text });
       if (count > calendarLimits.instances || characters > calendarLimits.expandedCharacters)
         throw tooManyInstances('its occurrences in the range are too many or too large');
+      if (count % calendarLimits.occurrencesPerStep === 0) yield;
     }
   }
   printed.sort((a, b) => a.startMs - b.startMs);
@@ -114,12 +116,16 @@ function irrelevantOverrides(series: Series, range: TimeRange): Set<Jcal> {
 }
 
 /** Throws Problem('max-instances') if an expansion is too large. */
-export function selectData(object: CalendarObject, request: DataRequest, floatingZone: FloatingZone = 'UTC'): string {
+export function* selectData(
+  object: CalendarObject,
+  request: DataRequest,
+  floatingZone: FloatingZone = 'UTC',
+): Steps<string> {
   const [name, properties, children] = jcalOf(object.root);
   const selection = request.comp ? readSelection(request.comp) : {};
   if (request.expand !== undefined) {
     const inner = childSelection(selection, object.componentType.toLowerCase());
-    const body = inner ? expand(object, new Series(object, floatingZone), request.expand, inner) : '';
+    const body = inner ? yield* expand(object, new Series(object, floatingZone), request.expand, inner) : '';
     return wrap(name, printProperties(selectProperties(properties, selection)) + body);
   }
   const range = request.limitRecurrenceSet;

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { calendarLimits } from '../calendar/limits.ts';
+import { SessionScheduler } from '../mailbox/account/session-scheduler.ts';
+import { TimeSlice } from '../mailbox/account/time-slice.ts';
 import { davLimits } from './limits.ts';
 import { eventText, readAll, startDavWorld, targetOf } from './testing/dav-world.ts';
 
@@ -49,4 +51,14 @@ test('queries: objects that are slow to read: come in several pages, so that no 
     pages.flatMap((page) => page.map(({ name }) => name).join() || []),
     ['a', 'b', 'c'],
   );
+});
+
+test('queries: a series with many occurrences: its expansion yields, and gives the same text', async (t) => {
+  const { world, target } = await start(t, { daily: ['RRULE:FREQ=DAILY;COUNT=1000'] });
+  const data = { calendar: { expand: { startMs: Date.UTC(2020, 0), endMs: Date.UTC(2040, 0) } } };
+  const atOnce = await readAll(world, target, { data });
+  t.mock.method(TimeSlice.prototype, 'isOver', () => true);
+  const turns = t.mock.method(SessionScheduler.prototype, 'next').mock;
+  assert.deepEqual(await readAll(world, target, { data }), atOnce);
+  assert.ok(turns.callCount() >= 1_000 / calendarLimits.occurrencesPerStep, `${turns.callCount()} turns`);
 });

@@ -1,4 +1,5 @@
 /** Handles the requests that read objects: queries, objects by name, and changes since a sync token. */
+import { runInTurns, type Steps, type YieldTurn } from '../../base/async/turns.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
@@ -29,14 +30,13 @@ export const readHandlers = {
     const objects: ListedObject[] = [];
     if (index === undefined) return { objects, next: null };
     const page = new Page(served.clock, collection, index, request);
+    // An object that was replaced during a pause comes again at the end.
+    const pause = pauseFor(context, collection);
     for (const entry of index.entries(request.after, page.range)) {
-      const object = page.read(entry);
+      const object = await runInTurns(page.read(entry), pause);
       if (object !== undefined) objects.push(object);
       if (page.isFull) return { objects, next: entry.messageUid };
-      if (!context.slice.isOver()) continue;
-      await context.slice.step();
-      // An object that was replaced meanwhile comes again at the end.
-      await context.index(collection);
+      await pause();
     }
     return { objects, next: null };
   },
@@ -48,12 +48,11 @@ export const readHandlers = {
     if (index === undefined) return request.names.map(() => null);
     const page = new Page(served.clock, collection, index, request);
     const objects: (ListedObject | null)[] = [];
+    const pause = pauseFor(context, collection);
     for (const name of request.names) {
-      objects.push(page.read(index.get(name)) ?? null);
+      objects.push((await runInTurns(page.read(index.get(name)), pause)) ?? null);
       if (page.isFull) break;
-      if (!context.slice.isOver()) continue;
-      await context.slice.step();
-      await context.index(collection);
+      await pause();
     }
     return objects;
   },
@@ -80,6 +79,15 @@ export const readHandlers = {
     return { changed, removed, token: tokenFor(collection, changes.token), hasMore: changes.hasMore };
   },
 } satisfies Partial<Handlers>;
+
+/** Yields if the time slice is over, and then brings the collection's index up to date. */
+function pauseFor(context: ReturnType<typeof openMailbox>, collection: OpenCollection): YieldTurn {
+  return async () => {
+    if (!context.slice.isOver()) return;
+    await context.slice.step();
+    await context.index(collection);
+  };
+}
 
 /** Reads the objects of one response, and counts the work. */
 class Page {
@@ -114,13 +122,13 @@ class Page {
   }
 
   /** Undefined if the user does not see the object, or if it does not match. */
-  read(entry: ObjectEntry | undefined): ListedObject | undefined {
+  *read(entry: ObjectEntry | undefined): Steps<ListedObject | undefined> {
     if (!isVisible(this.#collection, entry)) return undefined;
     const verdict = this.#verdictOfIndex(entry);
     if (verdict === 'no') return undefined;
     const { data } = this.#query;
     const needsText = data !== undefined || verdict === 'unknown';
-    const text = needsText ? this.#textOf(entry, verdict === 'yes') : undefined;
+    const text = needsText ? yield* this.#textOf(entry, verdict === 'yes') : undefined;
     if (needsText && text === undefined) return undefined;
     this.#objects += 1;
     this.#characters += data ? (text?.length ?? 0) : 0;
@@ -137,12 +145,12 @@ class Page {
   }
 
   /** One bad object must not fail a listing. If it cannot be filtered or expanded, it matches and is returned whole. */
-  #textOf(entry: ObjectEntry, isMatch: boolean): string | undefined {
+  *#textOf(entry: ObjectEntry, isMatch: boolean): Steps<string | undefined> {
     const { data } = this.#query;
     let whole: string | undefined;
     try {
       whole = visibleText(this.#collection, this.#index, entry);
-      return isMatch && (data?.calendar ?? data?.card) === undefined ? whole : this.#select(whole, isMatch);
+      return isMatch && (data?.calendar ?? data?.card) === undefined ? whole : yield* this.#select(whole, isMatch);
     } catch (error) {
       // Only parse errors, whose codes are in lower case, are tolerated. A damaged body fails the listing, because
       // clients would otherwise delete their good copy.
@@ -152,7 +160,7 @@ class Page {
   }
 
   /** The requested part of the text, or undefined if it does not match. */
-  #select(text: string, isMatch: boolean): string | undefined {
+  *#select(text: string, isMatch: boolean): Steps<string | undefined> {
     const { data, calendarFilter, cardFilter } = this.#query;
     if (this.#collection.kind === 'addressBook') {
       const card = parseCard(text);
@@ -162,6 +170,6 @@ class Page {
     }
     const object = parseCalendarObject(text, { allowMethod: true });
     if (!isMatch && calendarFilter && !matchesFilter(object, calendarFilter, this.#zoneName)) return undefined;
-    return data?.calendar ? selectData(object, data.calendar, this.#zoneName) : text;
+    return data?.calendar ? yield* selectData(object, data.calendar, this.#zoneName) : text;
   }
 }
