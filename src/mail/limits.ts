@@ -46,6 +46,8 @@ export const MAX_ADDRESSES = 1_000;
  */
 export const MAX_WHOLE_ADDRESSES = 20_000;
 export const MAX_WHOLE_TEXT_BYTES = 1_048_576;
+/** Addresses that are parsed or encoded between two chances to yield. */
+export const ADDRESSES_PER_STEP = 256;
 
 /** Parameters of one Content-Type or Content-Disposition, continuations counted one by one. */
 export const MAX_PARAMETERS = 100;

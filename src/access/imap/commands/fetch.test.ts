@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import fc from 'fast-check';
+import { ADDRESSES_PER_STEP } from '../../../mail/limits.ts';
 import { parseMessage } from '../../../mail/message/mime.ts';
 import { encodeStructure } from '../../../mail/message/structure/structure-codec.ts';
 import { SessionScheduler } from '../../../mailbox/account/session-scheduler.ts';
@@ -83,14 +84,17 @@ test('fetch: an envelope of any length: nobody and nothing is left out', async (
   }
 });
 
-test('fetch: an envelope with long lists: the session may yield between any two of them', async (t) => {
+test('fetch: an envelope with long lists: the session may yield within each, as it is parsed and as it is encoded', async (t) => {
   const people = Array.from({ length: 1_500 }, (_, index) => `guest${index}@party.test`).join(',\r\n ');
   const fields = ['From', 'Reply-To', 'To', 'Cc', 'Bcc'].map((name) => `${name}: ${people}\r\n`);
   const client = await open(await makeWorld(), `${fields.join('')}\r\n`);
   t.mock.method(TimeSlice.prototype, 'isOver', () => true);
   const turns = t.mock.method(SessionScheduler.prototype, 'next').mock;
   assert.equal((await client.say('a FETCH 1 ENVELOPE')).match(/"guest1499"/g)?.length, fields.length + 1);
-  assert.ok(turns.callCount() > fields.length, `${turns.callCount()} turns`);
+  assert.ok(
+    turns.callCount() > 2 * fields.length * Math.floor(1_500 / ADDRESSES_PER_STEP),
+    `${turns.callCount()} turns`,
+  );
 });
 
 test('fetch: the headers of hundreds of parts in one command: all of them, and the structure is decoded once', async () => {

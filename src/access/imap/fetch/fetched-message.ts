@@ -98,7 +98,8 @@ export class FetchedMessage {
   *readEnvelopes(): Steps<void> {
     this.#wholeEnvelopes ??= new Map();
     for (const { start, end } of this.#lackingEnvelopes?.splice(0) ?? []) {
-      this.#wholeEnvelopes.set(start, encodeEnvelope(yield* readWholeEnvelope(this.readHeader(start, end))));
+      const envelope = yield* readWholeEnvelope(this.readHeader(start, end));
+      this.#wholeEnvelopes.set(start, yield* encodeEnvelope(envelope));
       yield;
     }
   }

@@ -3,7 +3,8 @@
  * end marker in a flat list (RFC 3501 7.4.2). It accepts any input, in one pass without recursion, so nested comments
  * and groups cost no more than their length.
  */
-import { MAX_ADDRESSES } from '../../limits.ts';
+import { runToEnd, type Steps } from '../../../base/async/turns.ts';
+import { ADDRESSES_PER_STEP, MAX_ADDRESSES } from '../../limits.ts';
 import { readQuotedString } from './quoted-string.ts';
 
 export interface EnvelopeAddress {
@@ -27,6 +28,10 @@ const GROUP_END: EnvelopeAddress = { name: null, route: null, mailbox: null, hos
 
 /** Parses an unfolded value into at most `limit` addresses, counting group markers too. */
 export function parseAddressList(text: string, limit = MAX_ADDRESSES): EnvelopeAddress[] {
+  return runToEnd(parseAddressListInSteps(text, limit));
+}
+
+export function parseAddressListInSteps(text: string, limit: number): Steps<EnvelopeAddress[]> {
   return new AddressListParser(text, limit).parse();
 }
 
@@ -57,8 +62,14 @@ class AddressListParser {
     this.#limit = limit;
   }
 
-  parse(): EnvelopeAddress[] {
-    while (this.#position < this.#text.length && this.#addresses.length < this.#limit) this.#step();
+  *parse(): Steps<EnvelopeAddress[]> {
+    let pauseAt = ADDRESSES_PER_STEP;
+    while (this.#position < this.#text.length && this.#addresses.length < this.#limit) {
+      this.#step();
+      if (this.#addresses.length < pauseAt) continue;
+      pauseAt += ADDRESSES_PER_STEP;
+      yield;
+    }
     this.#finishAddress();
     if (this.#inGroup) this.#push(GROUP_END);
     return this.#addresses;

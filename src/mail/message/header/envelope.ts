@@ -1,7 +1,7 @@
 /** Reads IMAP's ENVELOPE (RFC 3501 7.4.2) from a header: addresses are parsed, text is unfolded but not decoded. */
-import type { Steps } from '../../../base/async/turns.ts';
+import { runToEnd, type Steps } from '../../../base/async/turns.ts';
 import { MAX_ADDRESSES, MAX_HEADER_TEXT_BYTES, MAX_WHOLE_ADDRESSES, MAX_WHOLE_TEXT_BYTES } from '../../limits.ts';
-import { type EnvelopeAddress, parseAddressList } from './address-list.ts';
+import { type EnvelopeAddress, parseAddressListInSteps } from './address-list.ts';
 import { FieldNames } from './field-names.ts';
 import { findFieldsInSteps, type HeaderField, headerText } from './header.ts';
 
@@ -23,15 +23,15 @@ export interface Envelope {
 /** Reads the envelope that is stored with the message, within limits that every version can read. */
 export function readEnvelope(bytes: Buffer, fields: readonly HeaderField[]): Envelope {
   const builder = new EnvelopeBuilder(bytes, { addresses: MAX_ADDRESSES, textBytes: MAX_HEADER_TEXT_BYTES });
-  for (const field of fields) builder.take(field);
+  for (const field of fields) runToEnd(builder.take(field));
   return builder.finish();
 }
 
-/** Reads the envelope from a header, a field in each step, with limits far beyond what real mail needs. */
+/** Reads the envelope from a header in steps, with limits far beyond what real mail needs. */
 export function* readWholeEnvelope(header: Buffer): Steps<Envelope> {
   const builder = new EnvelopeBuilder(header, { addresses: MAX_WHOLE_ADDRESSES, textBytes: MAX_WHOLE_TEXT_BYTES });
   for (const field of yield* findFieldsInSteps(header, ENVELOPE_NAMES)) {
-    builder.take(field);
+    yield* builder.take(field);
     yield;
   }
   return builder.finish();
@@ -83,17 +83,17 @@ class EnvelopeBuilder {
     this.#bounds = bounds;
   }
 
-  take(field: HeaderField): void {
+  *take(field: HeaderField): Steps<void> {
     const list = LIST_FIELDS.get(field.lowerName);
-    if (list !== undefined) this.#takeAddresses(this.#lists[list], field);
+    if (list !== undefined) yield* this.#takeAddresses(this.#lists[list], field);
     const text = TEXT_FIELDS.get(field.lowerName);
     if (text !== undefined) this.#texts[text] ??= headerText(this.#bytes, field, this.#bounds.textBytes);
   }
 
-  #takeAddresses(list: EnvelopeAddress[], field: HeaderField): void {
+  *#takeAddresses(list: EnvelopeAddress[], field: HeaderField): Steps<void> {
     const room = this.#bounds.addresses - list.length;
     if (room <= 0) return;
-    for (const address of parseAddressList(headerText(this.#bytes, field), room)) list.push(address);
+    for (const address of yield* parseAddressListInSteps(headerText(this.#bytes, field), room)) list.push(address);
   }
 
   finish(): Envelope {

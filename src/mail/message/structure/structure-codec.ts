@@ -4,9 +4,17 @@
  * nothing: counts and depths have the parser's limits, and ranges must nest. It uses an explicit stack, because the
  * sender controls the depth of the tree.
  */
+import { runToEnd, type Steps } from '../../../base/async/turns.ts';
 import { ByteReader, ByteWriter } from '../../../base/bytes.ts';
 import { Problem } from '../../../base/problem.ts';
-import { MAX_ADDRESSES, MAX_LANGUAGES, MAX_PARAMETERS, MAX_PART_DEPTH, MAX_PARTS } from '../../limits.ts';
+import {
+  ADDRESSES_PER_STEP,
+  MAX_ADDRESSES,
+  MAX_LANGUAGES,
+  MAX_PARAMETERS,
+  MAX_PART_DEPTH,
+  MAX_PARTS,
+} from '../../limits.ts';
 import { rawText, rawTextBytes } from '../encoding/raw-text.ts';
 import type { EnvelopeAddress } from '../header/address-list.ts';
 import type { Envelope } from '../header/envelope.ts';
@@ -29,14 +37,14 @@ const LONGEST_WORD = Math.max(...WORDS.map(({ length }) => length));
 export function encodeStructure(structure: MessageStructure): Buffer {
   const writer = new ByteWriter(512);
   writer.u8(VERSION);
-  writeEnvelope(writer, structure.envelope);
+  runToEnd(writeEnvelope(writer, structure.envelope));
   // Parts in the order of their headers; each says how many follow inside it.
   const pending: { part: Part; origin: number }[] = [{ part: structure.root, origin: 0 }];
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     const { part, origin } = next;
     writePart(writer, part, origin);
     if (part.message !== null) {
-      writeEnvelope(writer, part.message.envelope);
+      runToEnd(writeEnvelope(writer, part.message.envelope));
       pending.push({ part: part.message.root, origin: part.bodyStart });
     }
     for (let index = part.children.length - 1; index >= 0; index--) {
@@ -48,10 +56,10 @@ export function encodeStructure(structure: MessageStructure): Buffer {
 }
 
 /** The beginning of a structure: what `decodeEnvelope` reads. */
-export function encodeEnvelope(envelope: Envelope): Buffer {
+export function* encodeEnvelope(envelope: Envelope): Steps<Buffer> {
   const writer = new ByteWriter(512);
   writer.u8(VERSION);
-  writeEnvelope(writer, envelope);
+  yield* writeEnvelope(writer, envelope);
   return writer.finish();
 }
 
@@ -215,17 +223,17 @@ function readLanguages(reader: ByteReader): string[] {
   return languages;
 }
 
-function writeEnvelope(writer: ByteWriter, envelope: Envelope): void {
+function* writeEnvelope(writer: ByteWriter, envelope: Envelope): Steps<void> {
   writeText(writer, envelope.date);
   writeText(writer, envelope.subject);
   writeText(writer, envelope.inReplyTo);
   writeText(writer, envelope.messageId);
-  writeAddresses(writer, envelope.from, []);
-  writeAddresses(writer, envelope.sender, envelope.from);
-  writeAddresses(writer, envelope.replyTo, envelope.from);
-  writeAddresses(writer, envelope.to, []);
-  writeAddresses(writer, envelope.cc, []);
-  writeAddresses(writer, envelope.bcc, []);
+  yield* writeAddresses(writer, envelope.from, []);
+  yield* writeAddresses(writer, envelope.sender, envelope.from);
+  yield* writeAddresses(writer, envelope.replyTo, envelope.from);
+  yield* writeAddresses(writer, envelope.to, []);
+  yield* writeAddresses(writer, envelope.cc, []);
+  yield* writeAddresses(writer, envelope.bcc, []);
 }
 
 function readEnvelope(reader: ByteReader): Envelope {
@@ -264,12 +272,17 @@ function skipTexts(reader: ByteReader, count: number): void {
   }
 }
 
-function writeAddresses(writer: ByteWriter, list: readonly EnvelopeAddress[], from: readonly EnvelopeAddress[]): void {
+function* writeAddresses(
+  writer: ByteWriter,
+  list: readonly EnvelopeAddress[],
+  from: readonly EnvelopeAddress[],
+): Steps<void> {
   if (list.length === 0) writer.u8(EMPTY_LIST);
   else if (list === from) writer.u8(SAME_AS_FROM);
   else {
     writer.varint(LIST + list.length);
-    for (const { name, route, mailbox, host } of list) {
+    for (const [index, { name, route, mailbox, host }] of list.entries()) {
+      if (index > 0 && index % ADDRESSES_PER_STEP === 0) yield;
       writeText(writer, name);
       writeText(writer, route);
       writeText(writer, mailbox);
