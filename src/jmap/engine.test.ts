@@ -4,6 +4,8 @@ import { EventEmitter, on } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
+import { runToEnd } from '../base/async/turns.ts';
+import { countInTurns } from '../base/testing/count-in-turns.ts';
 import { HANG_LIMIT_MS } from '../base/testing/hang-limit.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
 import { runJob } from '../base/testing/run-job.ts';
@@ -46,7 +48,10 @@ const body = (request: object) => Buffer.from(JSON.stringify({ using: [CORE, MAI
 test('JMAP requests: any JSON is accepted as arguments, and malformed requests get the error of the RFC', () => {
   const property = fc.property(fc.jsonValue(), (value) => {
     const methodCalls = [['Core/echo', { value, brackets: `\\"${'['.repeat(400)}` }, '']];
-    assert.equal(JSON.stringify(parseRequest(body({ methodCalls })).methodCalls), JSON.stringify(methodCalls));
+    assert.equal(
+      JSON.stringify(runToEnd(parseRequest(body({ methodCalls }))).methodCalls),
+      JSON.stringify(methodCalls),
+    );
   });
   fc.assert(property);
   const refused = [
@@ -58,7 +63,19 @@ test('JMAP requests: any JSON is accepted as arguments, and malformed requests g
     [body({ methodCalls: Array(coreLimits.maxCallsInRequest + 1).fill(['a', {}, 'c']) }), /limit/],
     [Buffer.from('['.repeat(10_000)), /limit/],
   ] as const;
-  for (const [bytes, type] of refused) assert.throws(() => parseRequest(bytes), { type });
+  for (const [bytes, type] of refused) assert.throws(() => runToEnd(parseRequest(bytes)), { type });
+});
+
+test('JMAP requests: a request and a response of 2 MB: the front end and the copy parse them in many turns', async (t) => {
+  const { jo } = await start(t);
+  const values = Array.from({ length: 2_000 }, (_, number) => `${number}`.padEnd(1_000));
+  const [{ work, most }, parse] = [countInTurns(t), JSON.parse];
+  t.mock.method(JSON, 'parse', (text: string) => {
+    work(text.length);
+    return parse(text);
+  });
+  assert.deepEqual((await jo.call('Core/echo', { values })).values, values);
+  assert.ok(most() < 1_000_000, `${most()} characters in one turn`);
 });
 
 test('JMAP calls: each fails on its own, and references cross accounts', async (t) => {

@@ -1,7 +1,10 @@
 /** The JMAP service of a copy's process. It serves front ends (core/protocol.ts) while the copy is active. */
+import type * as v from 'valibot';
+import { runInTurns } from '../base/async/turns.ts';
 import { decode } from '../base/binary.ts';
+import { sleep } from '../base/clock.ts';
 import { messageOf, temporaryProblem } from '../base/problem.ts';
-import { handler, handlersOf, type MethodHandler } from '../base/wire/method.ts';
+import { decodeBodyInSteps, handler, handlersOf, type MethodHandler } from '../base/wire/method.ts';
 import type { Channel } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
 import { isClaimValid } from '../mailbox/handlers/sign-in/sign-in-handlers.ts';
@@ -11,7 +14,17 @@ import { Downloads } from './blobs/downloads.ts';
 import { extendUpload, uploadName } from './blobs/uploads.ts';
 import { CallRunner } from './call-runner.ts';
 import type { AccountContext } from './core/method.ts';
-import { type Access, copyMethods, type Run, STREAM_ENDED, sessionUnchecked, uploadChunk } from './core/protocol.ts';
+import {
+  type Access,
+  asBytes,
+  copyMethods,
+  type Run,
+  runInSessionRequest,
+  runRequest,
+  STREAM_ENDED,
+  sessionUnchecked,
+  uploadChunk,
+} from './core/protocol.ts';
 import { StateWaits } from './state-waits.ts';
 
 interface Activation {
@@ -62,8 +75,12 @@ export class JmapService {
   }
 }
 
-/** The runner encodes its response itself. */
-const encoded = { response: copyMethods.download.response };
+/** A request is decoded in steps, and the runner encodes its response itself. */
+const encoded = { request: asBytes, response: asBytes };
+
+function decoded<T>(schema: v.GenericSchema<unknown, T>, body: Buffer, { ports }: Served): Promise<T> {
+  return runInTurns(decodeBodyInSteps(schema, body), () => sleep(ports.clock, 0));
+}
 
 function runCalls(run: Run, served: Served): Promise<Buffer> {
   return inAccount(served, run, (context) => new CallRunner(context, served.frontEnd, run).run());
@@ -79,11 +96,15 @@ const handlers: readonly MethodHandler<Served>[] = [
     }
   }),
   handler(copyMethods.sharingVersion, (_request, { store }: Served) => store.sharingLsn),
-  handler({ ...copyMethods.run, ...encoded }, runCalls),
-  handler({ ...copyMethods.runInSession, ...encoded }, ({ claim, ...run }, served: Served) => {
-    if (!isClaimValid(served.store, run.user.guid, claim)) throw sessionUnchecked();
-    return runCalls(run, served);
-  }),
+  handler({ ...copyMethods.run, ...encoded }, (body, served: Served) =>
+    decoded(runRequest, body, served).then((run) => runCalls(run, served)),
+  ),
+  handler({ ...copyMethods.runInSession, ...encoded }, (body, served: Served) =>
+    decoded(runInSessionRequest, body, served).then(({ claim, ...run }) => {
+      if (!isClaimValid(served.store, run.user.guid, claim)) throw sessionUnchecked();
+      return runCalls(run, served);
+    }),
+  ),
   handler(copyMethods.upload, (body, served: Served) => {
     const { uploadId, offset, bytes, ...access } = decode(uploadChunk, body);
     return inAccount(served, access, (context) => extendUpload(context, uploadId, offset, bytes));

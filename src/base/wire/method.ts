@@ -7,8 +7,10 @@
  */
 
 import * as v from 'valibot';
+import type { Steps } from '../async/turns.ts';
 import { asBuffer } from '../bytes.ts';
 import { isProblem, Problem } from '../problem.ts';
+import { parseJsonInSteps } from '../text/long-json.ts';
 import type { CallerRole, Gate } from './callers.ts';
 import type { RpcHandler } from './rpc.ts';
 
@@ -71,8 +73,27 @@ export function decodeBody<T>(schema: v.GenericSchema<unknown, T>, body: Uint8Ar
   try {
     value = JSON.parse(asBuffer(body).toString('utf8'));
   } catch (error) {
-    throw new Problem('Malformed', 'Cannot read a body: it is not JSON', { cause: error });
+    throw notJson(error);
   }
+  return checked(schema, value);
+}
+
+/** For a body that may have many megabytes. Its method is then called or handled with BYTES. Problem('Malformed') */
+export function* decodeBodyInSteps<T>(schema: v.GenericSchema<unknown, T>, body: Buffer): Steps<T> {
+  let value: unknown;
+  try {
+    value = yield* parseJsonInSteps(body.toString('utf8'));
+  } catch (error) {
+    throw notJson(error);
+  }
+  return checked(schema, value);
+}
+
+function notJson(cause: unknown): Problem {
+  return new Problem('Malformed', 'Cannot read a body: it is not JSON', { cause });
+}
+
+function checked<T>(schema: v.GenericSchema<unknown, T>, value: unknown): T {
   const result = v.safeParse(schema, value);
   if (result.success) return result.output;
   const field = v.getDotPath(result.issues[0]) ?? 'the whole body';

@@ -45,7 +45,7 @@ export const uploadChunk = b.struct({
 });
 export const downloadChunk = b.struct({ sizeBytes: b.varint, bytes: b.rest });
 
-const runRequest = v.object({
+export const runRequest = v.object({
   ...access.entries,
   key: v.string(),
   remoteAddress: v.string(),
@@ -56,7 +56,8 @@ const runRequest = v.object({
   createdIds,
   responseBytes: count,
 });
-const runResponse = v.object({
+export const runInSessionRequest = v.object({ ...runRequest.entries, claim: sessionClaim });
+export const runResponse = v.object({
   responses: v.array(invocation),
   rest: v.array(pendingCall),
   createdIds,
@@ -80,7 +81,7 @@ export const copyMethods = {
   runInSession: defineMethod('jmap-run-in-session', {
     ...toCopy,
     level: neededLevel.jmapChecks,
-    request: v.object({ ...runRequest.entries, claim: sessionClaim }),
+    request: runInSessionRequest,
     response: runResponse,
   }),
   /** `MailStore.sharingLsn`. While it stays the same, so do the responses to `accounts`. */
@@ -108,6 +109,9 @@ export const copyMethods = {
     response: states,
   }),
 };
+
+/** Replaces the codec of a run's request or response, for an end that encodes or decodes it in steps. */
+export const asBytes = copyMethods.download.response;
 
 /** A notice with a `streamId` as its body. It ends the stream's waits for states. */
 export const STREAM_ENDED = 'jmap-stream-ended';

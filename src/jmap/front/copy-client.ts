@@ -1,10 +1,11 @@
 /** Sends a front end's JMAP requests to the active copy of an account, and retries across failovers and moves. */
 
-import type { Clock } from '../../base/clock.ts';
+import { runInTurns } from '../../base/async/turns.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { SharingOptions } from '../../base/shared/shared-state.ts';
-import { call, handler, handlersOf, type Method } from '../../base/wire/method.ts';
+import { type Checked, call, decodeBodyInSteps, handler, handlersOf, type Method } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
 import type { ActiveCopy } from '../../copy-api/client/active-copy.ts';
@@ -13,7 +14,16 @@ import { copyEndpoint, encodeHello, JMAP_SERVICE } from '../../copy-api/copy-pro
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { findMembership } from '../../directory/group-membership.ts';
 import { MailboxRouter } from '../../directory/mailbox-router.ts';
-import { type Access, accountNotFound, copyMethods, frontEndMethods, guidOfAccount } from '../core/protocol.ts';
+import {
+  type Access,
+  accountNotFound,
+  asBytes,
+  copyMethods,
+  frontEndMethods,
+  guidOfAccount,
+  type Run,
+  runResponse,
+} from '../core/protocol.ts';
 import { findSenders, sendersMethod } from '../submission/senders.ts';
 
 export interface CopyClientOptions extends SharingOptions {
@@ -34,7 +44,7 @@ export class CopyClient {
     this.#options = options;
     this.#router = new MailboxRouter(options, accountNotFound);
     const relays = [
-      handler(frontEndMethods.run, (run) => this.call(run, copyMethods.run, run)),
+      handler(frontEndMethods.run, (run) => this.run(copyMethods.run, run)),
       handler(frontEndMethods.download, (request) => this.call(request, copyMethods.download, request)),
       handler(sendersMethod, (userGuid) => findSenders(options.finders, userGuid)),
       handler(frontEndMethods.isMember, async ({ userGuid, groups }) => {
@@ -51,6 +61,12 @@ export class CopyClient {
 
   call<Q, A>(access: Access, method: Method<Q, A>, request: NoInfer<Q>): Promise<A> {
     return this.withCopy(access, (rpc) => call(rpc, method, request));
+  }
+
+  /** Like `call` for the methods that run calls. Their response may have 32 MiB, and is decoded in steps. */
+  async run<Q extends Run>(method: Method<Q>, run: NoInfer<Q>): Promise<Checked<typeof runResponse>> {
+    const body = await this.call(run, { ...method, response: asBytes }, run);
+    return await runInTurns(decodeBodyInSteps(runResponse, body), () => sleep(this.#options.clock, 0));
   }
 
   /** After a temporary Problem the outcome of `work` is unknown. Problem('AccountNotFound') */

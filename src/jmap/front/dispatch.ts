@@ -73,9 +73,9 @@ export async function dispatch(copies: CopyClient, request: JmapRequest, { isRep
 }
 
 async function send(copies: CopyClient, run: Run, claim: SessionClaim | undefined) {
-  if (claim === undefined) return await copies.call(run, copyMethods.run, run);
+  if (claim === undefined) return await copies.run(copyMethods.run, run);
   try {
-    return await copies.call(run, copyMethods.runInSession, { ...run, claim });
+    return await copies.run(copyMethods.runInSession, { ...run, claim });
   } catch (error) {
     throw isProblem(error, 'UnknownMethod') || isProblem(error, 'AccountNotFound') ? sessionUnchecked() : error;
   }

@@ -1,7 +1,9 @@
 /** What a front end does for an authenticated JMAP user, without HTTP: session, API requests, blobs and push. */
 
+import { runInTurns } from '../../base/async/turns.ts';
 import { encode } from '../../base/binary.ts';
 import { sha256 } from '../../base/checksum.ts';
+import { sleep } from '../../base/clock.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { KIB } from '../../base/units.ts';
@@ -44,7 +46,7 @@ export class JmapFrontEnd {
   }
 
   async request({ user, remoteAddress, idempotencyKey, unchecked }: Caller, body: Buffer) {
-    const request = parseRequest(body);
+    const request = await runInTurns(parseRequest(body), () => sleep(this.#options.clock, 0));
     const isRepeatable = idempotencyKey !== undefined;
     const key = isRepeatable
       ? sha256(Buffer.from(JSON.stringify([user.guid, idempotencyKey])), body).toString('hex')

@@ -1,6 +1,8 @@
 /** Parses the body of an API request (RFC 8620 3.3), and declares the errors that refuse it as a whole (3.6.1). */
 import { isUtf8 } from 'node:buffer';
 import * as v from 'valibot';
+import type { Steps } from '../../base/async/turns.ts';
+import { endOfString, parseJsonInSteps } from '../../base/text/long-json.ts';
 import { serverCapabilities } from '../core/capabilities.ts';
 import { isObject } from '../core/json.ts';
 import { coreLimits, jmapLimits } from '../core/limits.ts';
@@ -42,8 +44,8 @@ const requestSchema = v.object({
 
 export type JmapRequest = v.InferOutput<typeof requestSchema>;
 
-export function parseRequest(body: Buffer): JmapRequest {
-  const parsed = v.safeParse(requestSchema, parseJson(body), { abortEarly: true });
+export function* parseRequest(body: Buffer): Steps<JmapRequest> {
+  const parsed = v.safeParse(requestSchema, yield* parseJson(body), { abortEarly: true });
   if (!parsed.success) {
     const path = v.getDotPath(parsed.issues[0]) ?? 'the request object';
     throw new RequestError('notRequest', `Cannot read the request: ${path} is missing or invalid.`);
@@ -59,12 +61,12 @@ export function parseRequest(body: Buffer): JmapRequest {
   return { ...parsed.output, using: [...new Set(using)] };
 }
 
-function parseJson(body: Buffer): unknown {
+function* parseJson(body: Buffer): Steps<unknown> {
   if (!isUtf8(body)) throw new RequestError('notJSON', 'Cannot read the request: it is not UTF-8.');
   const text = body.toString();
   checkShape(text);
   try {
-    return JSON.parse(text);
+    return yield* parseJsonInSteps(text);
   } catch {
     throw new RequestError('notJSON', 'Cannot read the request: it is not JSON.');
   }
@@ -85,14 +87,4 @@ function checkShape(text: string): void {
       throw new RequestError('limit', `Cannot accept the request: ${state}. Split it.`, 'maxSizeRequest');
     }
   }
-}
-
-/** The position of the closing quote: the first one that follows an even number of backslashes. */
-function endOfString(text: string, start: number): number {
-  for (let end = text.indexOf('"', start + 1); end >= 0; end = text.indexOf('"', end + 1)) {
-    let first = end;
-    while (text[first - 1] === '\\') first--;
-    if ((end - first) % 2 === 0) return end;
-  }
-  return text.length;
 }
