@@ -4,6 +4,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { sampled } from '../../base/testing/sample.ts';
 import { sieveLimits } from '../../mail/sieve/limits.ts';
+import { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
+import { TimeSlice } from '../../mailbox/account/time-slice.ts';
 import { makeWorld } from '../imap/testing/imap-world.ts';
 import { cutAt, DialogueClient } from '../testing/dialogue-client.ts';
 import { manageSieveSessions } from './managesieve-session.ts';
@@ -49,6 +51,15 @@ test('managesieve: a wrong script: refused with its line, and the one of its nam
   await client.feed(Buffer.from('PUTSCRIPT "a" {9+}\r\nkeep;\n# \xfc\r\nPUTSCRIPT "\xfc" "keep;"\r\n', 'latin1'));
   assert.match(client.heard(), /^NO "line 2: the text is not UTF-8"\nNO ".*name is not UTF-8."\n$/);
   assert.equal(await client.say('LISTSCRIPTS', 'GETSCRIPT "a"'), `"a"\n${DONE}{5}\nkeep;\n${DONE}`);
+});
+
+test('managesieve: a long script is checked or stored: the session may yield after each of its commands', async (t) => {
+  const { client } = await story();
+  const script = `if true {${'keep;'.repeat(20)}}`;
+  t.mock.method(TimeSlice.prototype, 'isOver', () => true);
+  const turns = t.mock.method(SessionScheduler.prototype, 'next').mock;
+  assert.equal(await client.say(`CHECKSCRIPT ${literal(script)}`, put('a', script)), DONE.repeat(2));
+  assert.ok(turns.callCount() >= 40, `${turns.callCount()} turns`);
 });
 
 test('managesieve: what cannot be done: has its response code, and the session goes on', async () => {

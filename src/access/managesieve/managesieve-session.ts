@@ -86,7 +86,7 @@ class ManageSieveInterpreter implements CommandInterpreter<SieveCommand> {
         scripts.haveSpace(nameIn(first), Number(second));
         return DONE;
       case 'CHECKSCRIPT s':
-        scripts.check(scriptIn(first));
+        await scripts.check(scriptIn(first));
         return DONE;
       case 'PUTSCRIPT ss':
         await scripts.put(nameIn(first), scriptIn(second));

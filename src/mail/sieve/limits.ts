@@ -2,7 +2,7 @@
 import { DAY_SECONDS, KIB } from '../../base/units.ts';
 
 export const sieveLimits = {
-  /** A script is parsed in one turn. */
+  /** A delivery parses a script in one turn. */
   scriptBytes: 256 * KIB,
   /** Per mailbox, and for the organisation. */
   scripts: 32,

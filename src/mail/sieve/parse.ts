@@ -2,6 +2,7 @@
  * Parses a script (RFC 5228 8.2) and checks it against the signatures in one pass. It stops at the first error and
  * reports its line. The time is linear, and `sieveLimits.depth` bounds the recursion.
  */
+import { runToEnd, type Steps } from '../../base/async/turns.ts';
 import { checkArguments } from './check-arguments.ts';
 import { sieveLimits } from './limits.ts';
 import type { Call, Command, Script, Tag, Test, Value } from './script.ts';
@@ -18,6 +19,11 @@ import { type Token, Tokens } from './tokens.ts';
 
 /** Problem('ScriptInvalid') */
 export function parseScript(text: string): Script {
+  return runToEnd(parseScriptInSteps(text));
+}
+
+/** Takes a step for each command. Problem('ScriptInvalid') */
+export function parseScriptInSteps(text: string): Steps<Script> {
   return new Parser(text).script();
 }
 
@@ -39,18 +45,19 @@ class Parser {
     this.#tokens = new Tokens(text);
   }
 
-  script(): Script {
-    const commands = this.#commands(0);
+  *script(): Steps<Script> {
+    const commands = yield* this.#commands(0);
     if (this.#tokens.next.kind !== 'end') throw unexpected(this.#tokens.next, 'a command');
     return { commands, extensions: this.#extensions };
   }
 
-  #commands(depth: number): readonly Command[] {
+  *#commands(depth: number): Steps<readonly Command[]> {
     const commands: Command[] = [];
     while (this.#tokens.next.kind === 'word') {
       const call = this.#call(commandSignatures, 'command', depth);
       this.#checkPlace(call, commands.at(-1));
-      commands.push({ ...call, block: this.#end(call, depth) });
+      commands.push({ ...call, block: yield* this.#end(call, depth) });
+      yield;
     }
     return commands;
   }
@@ -71,14 +78,14 @@ class Parser {
     if (extension === 'imapflags') this.#extensions.add('imap4flags');
   }
 
-  #end({ name }: Call<Command['name']>, depth: number): readonly Command[] {
+  *#end({ name }: Call<Command['name']>, depth: number): Steps<readonly Command[]> {
     if (!('hasBlock' in commandSignatures[name])) {
       this.#expect(';');
       return NOTHING;
     }
     this.#expect('{');
     this.#mayRequire = false;
-    const block = this.#commands(depth + 1);
+    const block = yield* this.#commands(depth + 1);
     this.#expect('}');
     return block;
   }

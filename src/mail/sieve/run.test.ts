@@ -93,7 +93,8 @@ test('sieve: beyond a limit: a clear refusal', () => {
     ['if header :regex "a" "(a)\\\\1" {}', /back reference/],
     ['if size :over 99999999999999999999G {}', /too large/],
   ];
-  for (const [script, message] of refusals) assert.throws(() => checkScript(REQUIRE_ALL + script), { message });
+  for (const [script, message] of refusals)
+    assert.throws(() => runToEnd(checkScript(REQUIRE_ALL + script)), { message });
   const many = (count: number, line: (index: number) => string) => Array.from({ length: count }, (_, i) => line(i));
   const failures: readonly (readonly [readonly string[], RegExp])[] = [
     [many(33, (index) => `fileinto "f${index}";`), /more than 32 actions/],

@@ -3,11 +3,12 @@
  * so one record holds a change, whatever the protocol.
  */
 
+import type { Steps } from '../../base/async/turns.ts';
 import { Problem } from '../../base/problem.ts';
 import { KIB } from '../../base/units.ts';
 import { isScriptName } from './check-arguments.ts';
 import { sieveLimits } from './limits.ts';
-import { parseScript } from './parse.ts';
+import { parseScript, parseScriptInSteps } from './parse.ts';
 import { shown } from './script-error.ts';
 
 export interface NamedScript {
@@ -19,9 +20,9 @@ export interface NamedScript {
 export type ScriptSet = readonly NamedScript[];
 
 /** Problem('ScriptTooLarge' | 'ScriptInvalid'); the message of the second begins with the line. */
-export function checkScript(text: string): void {
+export function* checkScript(text: string): Steps<void> {
   checkSize(Buffer.byteLength(text));
-  parseScript(text);
+  yield* parseScriptInSteps(text);
 }
 
 /** Problem('ScriptNameInvalid' | 'ScriptTooLarge' | 'TooManyScripts' | 'NoRoomForScript') */
@@ -42,8 +43,14 @@ export function checkCapacity(scripts: ScriptSet, name: string, sizeBytes: numbe
  * and checkScript.
  */
 export function withScript(scripts: ScriptSet, name: string, text: string): ScriptSet {
-  checkCapacity(scripts, name, Buffer.byteLength(text));
+  const changed = withCheckedScript(scripts, name, text);
   parseScript(text);
+  return changed;
+}
+
+/** The same for a text that has passed checkScript. */
+export function withCheckedScript(scripts: ScriptSet, name: string, text: string): ScriptSet {
+  checkCapacity(scripts, name, Buffer.byteLength(text));
   const before = findScript(scripts, name);
   const script = { name: name.normalize(), text: text.toWellFormed(), isActive: before?.isActive === true };
   return [...scripts.filter((each) => each !== before), script];

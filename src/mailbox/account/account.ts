@@ -99,7 +99,7 @@ export class Account {
     this.store = store;
     this.clock = clock;
     this.slice = new TimeSlice(clock, turns, mailboxId);
-    this.scripts = new AccountScripts(store, mailboxId);
+    this.scripts = new AccountScripts(store, mailboxId, this.slice);
     this.searchReader = searchReader;
     this.#store = store;
     this.#teacher = teacher;

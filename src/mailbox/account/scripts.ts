@@ -5,17 +5,20 @@ import {
   type ScriptSet,
   scriptCalled,
   withActive,
+  withCheckedScript,
   withoutScript,
   withRenamed,
-  withScript,
 } from '../../mail/sieve/script-set.ts';
 import type { MailStore } from '../../store/mail-store.ts';
+import type { TimeSlice } from './time-slice.ts';
 
 export class AccountScripts {
   readonly #store: Pick<MailStore, 'scripts'>;
   readonly #mailboxId: number;
+  readonly #slice: TimeSlice;
 
-  constructor(store: Pick<MailStore, 'scripts'>, mailboxId: number) {
+  constructor(store: Pick<MailStore, 'scripts'>, mailboxId: number, slice: TimeSlice) {
+    this.#slice = slice;
     this.#store = store;
     this.#mailboxId = mailboxId;
   }
@@ -29,16 +32,18 @@ export class AccountScripts {
     return scriptCalled(this.list(), name).text;
   }
 
-  check(text: string): void {
-    checkScript(text);
+  check(text: string): Promise<void> {
+    return this.#slice.throughAlone('scripts', checkScript(text));
   }
 
   haveSpace(name: string, sizeBytes: number): void {
     checkCapacity(this.list(), name, sizeBytes);
   }
 
-  put(name: string, text: string): Promise<void> {
-    return this.change((scripts) => withScript(scripts, name, text));
+  async put(name: string, text: string): Promise<void> {
+    this.haveSpace(name, Buffer.byteLength(text));
+    await this.check(text);
+    await this.change((scripts) => withCheckedScript(scripts, name, text));
   }
 
   /** An undefined name deactivates all scripts. */

@@ -31,11 +31,11 @@ export class TimeSlice {
   }
 
   /**
-   * For memory-heavy work on a whole folder whose result is cached. One user's sessions run it one at a time, and other
-   * users do not wait for them.
+   * For memory-heavy work on a whole folder whose result is cached, or on a script. One user's sessions run it one at
+   * a time, and other users do not wait for them.
    */
-  throughAlone<T>(folderId: number, steps: Steps<T>, step = this.step): Promise<T> {
-    return this.#turns.alone.run(`${this.#mailboxId} ${folderId}`, () => runInTurns(steps, step));
+  throughAlone<T>(subject: number | 'scripts', steps: Steps<T>, step = this.step): Promise<T> {
+    return this.#turns.alone.run(`${this.#mailboxId} ${subject}`, () => runInTurns(steps, step));
   }
 
   /** Lets hot loops avoid a promise until a `step` is due. */
