@@ -11,7 +11,9 @@ import { imports } from './disturbances/imports.ts';
 import { jmap } from './disturbances/jmap.ts';
 import type { Disturbances, Place } from './disturbances/place.ts';
 import { rules } from './disturbances/rules.ts';
+import { shares } from './disturbances/shares.ts';
 import { transport } from './disturbances/transport.ts';
+import { webmail } from './disturbances/webmail.ts';
 
 const idle: Disturbances = {
   'nothing else': (_place, begin) => {
@@ -20,8 +22,20 @@ const idle: Disturbances = {
   },
 };
 
-/** The imports come before `dav`, which would otherwise import the same collections unwatched. */
-const SUBJECTS = { idle, smtp: transport, imap: imapAndPop, jmap, rules, import: imports, dav, meetings, groups };
+/** The imports come before `dav` and `webmail`, which would otherwise import the same collections unwatched. */
+const SUBJECTS = {
+  idle,
+  smtp: transport,
+  imap: imapAndPop,
+  jmap,
+  rules,
+  import: imports,
+  dav,
+  webmail,
+  meetings,
+  shares,
+  groups,
+};
 
 /** Each name begins with its subject and a colon, so that `--only jmap:` selects a subject. */
 export const DISTURBANCES: Disturbances = Object.fromEntries(

@@ -27,9 +27,14 @@ export function card(uid: string, lines: readonly string[] = []): string {
 }
 
 /** Throws unless all is imported. */
-export async function importFile(own: Place, name: string, text: string, begin?: () => void): Promise<void> {
+export async function importFile(
+  own: Place,
+  name: string,
+  content: string | Buffer,
+  begin?: () => void,
+): Promise<void> {
   const From = join(mkdtempSync(join(own.folder, 'import-')), name);
-  writeFileSync(From, text);
+  writeFileSync(From, content);
   begin?.();
   const [row] = await run(own, 'Import-Mailbox', { Identity: own.user, From });
   if (row?.['NotTaken'] !== 0) throw new Error(`The import is incomplete: ${JSON.stringify(row).slice(0, 500)}`);
@@ -37,16 +42,22 @@ export async function importFile(own: Place, name: string, text: string, begin?:
 
 const NOTE = 'Something that is worth a note. '.repeat(22);
 
-/** A full calendar of 45 MB, with a weekly series in every hundred events. `begin` is called before its import. */
-export function manyEvents(place: Place, begin?: () => void): Promise<Place> {
+/** A full calendar of 45 MB, with a weekly series in every hundred events. */
+export function eventsFile(): string {
   const eventOf = (n: number) =>
     event(`event${n}`, n / 4, [`DESCRIPTION:${NOTE}`, ...(n % 100 === 0 ? ['RRULE:FREQ=WEEKLY'] : [])]);
-  return userWith(place, 'events', (own) =>
-    importFile(own, 'Calendar.ics', calendar(times(collectionLimits.objects, eventOf)), begin),
-  );
+  return calendar(times(collectionLimits.objects, eventOf));
+}
+
+export function contactsFile(): string {
+  return times(collectionLimits.objects, (number) => card(`card${number}`, [`NOTE:${NOTE}`])).join('');
+}
+
+/** `begin` is called before the import. */
+export function manyEvents(place: Place, begin?: () => void): Promise<Place> {
+  return userWith(place, 'events', (own) => importFile(own, 'Calendar.ics', eventsFile(), begin));
 }
 
 export function manyContacts(place: Place, begin?: () => void): Promise<Place> {
-  const cards = () => times(collectionLimits.objects, (number) => card(`card${number}`, [`NOTE:${NOTE}`])).join('');
-  return userWith(place, 'contacts', (own) => importFile(own, 'Contacts.vcf', cards(), begin));
+  return userWith(place, 'contacts', (own) => importFile(own, 'Contacts.vcf', contactsFile(), begin));
 }

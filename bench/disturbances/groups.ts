@@ -16,6 +16,7 @@ import {
 } from './place.ts';
 
 const GROUP = 'everybody@example.test';
+const NESTED_LEVELS = 100;
 /** The variable makes a trial run short. Each mailbox gets `messages`, of which one is deleted. */
 const SEARCHED = { mailboxes: Number(process.env['HOLDFAST_MAILBOXES'] ?? 20_000), messages: 5, batch: 100 };
 
@@ -27,6 +28,7 @@ export const groups: Disturbances = {
   'a user submits a mail to a group of 10,000': toGroup(submits),
   "the organisation's script runs for a group of 10,000": toGroup(withScript),
   'a transport rule judges each of a group of 10,000': toGroup(withRule),
+  'a group of 10,000 in 100 levels is created, and gets a mail': nestsGroups,
   [`Search-Mailbox finds and deletes in ${SEARCHED.mailboxes.toLocaleString('en')} mailboxes`]: searchesMailboxes,
 };
 
@@ -47,6 +49,21 @@ async function changesGroup(place: Place, begin: () => void): Promise<void> {
   await run(place, 'Add-DistributionGroupMember', { Identity, Member: STAFF.slice(0, 1) });
   await run(place, 'Get-DistributionGroupMember', { Identity });
   await run(place, 'Remove-DistributionGroup', { Identity });
+}
+
+async function nestsGroups(place: Place, begin: () => void): Promise<void> {
+  const nameOf = (level: number): string => `level${level}@example.test`;
+  const perLevel = STAFF.length / NESTED_LEVELS;
+  await withStaff(place);
+  begin();
+  for (let level = 0; level < NESTED_LEVELS; level++) {
+    const Members = [
+      ...STAFF.slice(level * perLevel, (level + 1) * perLevel),
+      ...(level > 0 ? [nameOf(level - 1)] : []),
+    ];
+    await run(place, 'New-DistributionGroup', { Identity: nameOf(level), Members });
+  }
+  await comes(() => mailOf(5_000))({ ...place, user: nameOf(NESTED_LEVELS - 1) }, () => undefined);
 }
 
 async function submits(place: Place, begin: () => void): Promise<void> {

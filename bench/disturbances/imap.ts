@@ -15,6 +15,7 @@ import {
 } from './messages.ts';
 import {
   ANSWER_TIMEOUT_MS,
+  comes,
   type Disturbance,
   type Disturbances,
   imap,
@@ -25,6 +26,7 @@ import {
   SILENCE_MS,
   times,
   untilDone,
+  userWith,
 } from './place.ts';
 
 const words = times(75, (index) => `NOT TEXT "word${index}"`).join(' ');
@@ -50,6 +52,7 @@ export const imapAndPop: Disturbances = {
   'SEARCH in a mail of 45 MB with umlauts': ask(mailWithUmlauts, 'SEARCH * BODY "keiner sieht, es"'),
   '1 MB of NOOPs at once': flood(1),
   '1 MB of NOOPs in 100 sessions': flood(100),
+  '4,990 connections from one address log in, idle, learn of a mail and end': idles,
   '150 wrong logins': guesses,
   'SORT and THREAD of 100,000 messages': inInbox('SORT (FROM SUBJECT) UTF-8 ALL', 'THREAD REFERENCES UTF-8 ALL'),
   'STORE and COPY of 10,000 ranges': inInbox(`STORE ${ranges} +FLAGS (\\Seen)`, `COPY ${ranges} Trash`),
@@ -144,6 +147,26 @@ async function halfUploads(place: Place, begin: () => void): Promise<void> {
     socket.write(half);
   }
   await pause(2 * SILENCE_MS);
+  for (const socket of sockets) socket.destroy();
+}
+
+/** An address may have 5,000 connections, and the user who is watched has one of them. */
+async function idles(place: Place, begin: () => void): Promise<void> {
+  const own = await userWith(place, 'idler');
+  const until = async (socket: LineSocket, pattern: RegExp): Promise<LineSocket> => {
+    while (!pattern.test(await socket.readLine()));
+    return socket;
+  };
+  const open = async (): Promise<LineSocket> => {
+    const socket = await loggedIn(own);
+    socket.write('b SELECT INBOX\r\nc IDLE\r\n');
+    return until(socket, /^\+/);
+  };
+  const sockets: LineSocket[] = [];
+  begin();
+  while (sockets.length < 4_990) sockets.push(...(await Promise.all(times(10, open))));
+  await comes(() => mailOf(5_000))(own, () => undefined);
+  await Promise.all(sockets.map((socket) => until(socket, / EXISTS/)));
   for (const socket of sockets) socket.destroy();
 }
 
