@@ -1,6 +1,6 @@
 /**
- * Parses long JSON in steps. JSON.parse takes up to 20 ms for a megabyte, and cannot pause. So a long array or object is
- * cut at commas, and JSON.parse checks and reads each run of members.
+ * Parses long JSON in steps. JSON.parse takes up to 20 ms for a megabyte, and cannot pause. So a long array or object
+ * is cut at commas, and JSON.parse checks and reads each run of members.
  */
 import type { Steps } from '../async/turns.ts';
 import { KIB } from '../units.ts';

@@ -30,7 +30,7 @@ export interface MailboxEntry extends OutlineEntry {
   };
 }
 
-/** Parents precede their children. All folders are read in the first step, so a concurrent rename is not seen in part. */
+/** Parents precede their children. All folders are read in the first step, so no rename is seen in part. */
 export function mailboxOutline(context: AccountContext): Promise<MailboxEntry[]> {
   return context.account.slice.through(outlineInSteps(context));
 }
