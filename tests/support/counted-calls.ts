@@ -4,6 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { Socket } from 'node:net';
 import { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { TestContext } from 'node:test';
+import { getCallSites } from 'node:util';
 import { Worker } from 'node:worker_threads';
 
 export type CallKind = 'statements' | 'frames' | 'socketWrites' | 'fileCalls' | 'threadMessages';
@@ -41,7 +42,7 @@ export class CountedCalls {
     );
     await using file = await fs.promises.open(import.meta.filename);
     for (const owner of [fs, fs.promises, Object.getPrototypeOf(file) as object])
-      this.#watch('fileCalls', owner, functionsOf(owner), (_, name) => name);
+      this.#watch('fileCalls', owner, functionsOf(owner), (_, name) => (isFromCpuMeter() ? undefined : name));
     syncBuiltinESMExports();
   }
 
@@ -78,6 +79,11 @@ export class CountedCalls {
       });
     }
   }
+}
+
+/** The test runner reads /proc on a real timer in this process. On a slow machine it does so in every round. */
+function isFromCpuMeter(): boolean {
+  return getCallSites(20).some(({ scriptName }) => scriptName.endsWith('cpu-meter.ts'));
 }
 
 /** Without classes and getters. */
