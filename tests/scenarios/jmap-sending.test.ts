@@ -251,7 +251,7 @@ test('JMAP sending: things change while a message is held: it is checked again, 
   assert.deepEqual(subjectsOf(BO), ['mail-1']);
 });
 
-test('JMAP sending: a scheduled message is moved to Trash: it is not sent, and the user gets a report', async (t) => {
+test('JMAP sending: a scheduled message is moved to Trash or expunged, or its folder is deleted: it is not sent, and the user gets a report', async (t) => {
   const { world, run, call, groupOf, prepare, wait, subjectsOf, messagesOf } = await start(t);
   const { list } = await call('Mailbox/get');
   const [sent, trash] = ['sent', 'trash'].map((role) => list.find((each: Json) => each.role === role).id);
@@ -276,13 +276,25 @@ test('JMAP sending: a scheduled message is moved to Trash: it is not sent, and t
   const { store } = groupOf(ANNA);
   const folder = present(store.folderByName(store.mailboxByAddress(ANNA)?.id ?? 0, 'Sent'), 'It has Sent');
   const change = { operation: 'add', flags: FLAG_DELETED, keywords: [] } as const;
-  await world.finish(store.changeFlags(folder.id, UidSet.of([folder.uidNext - 1]), change));
+  const flagLast = async (folderId: number): Promise<UidSet> => {
+    const last = UidSet.of([(store.folderById(folderId)?.uidNext ?? 0) - 1]);
+    await world.finish(store.changeFlags(folderId, last, change));
+    return last;
+  };
+  await flagLast(folder.id);
+  await schedule('mail-expunged', HELD, [sent]);
+  await world.finish(store.expunge(folder.id, await flagLast(folder.id)));
+  const { created } = await call('Mailbox/set', { create: { kept: { name: 'Kept' }, gone: { name: 'Gone' } } });
+  await schedule('mail-copied', HELD, [sent, created.kept.id]);
+  await world.finish(store.expunge(folder.id, await flagLast(folder.id)));
+  await schedule('mail-homeless', HELD, [created.gone.id]);
+  await world.finish(store.deleteFolder(folder.mailboxId, 'Gone'));
   await run('Move-Mailbox', { Identity: [ANNA], TargetDatabase: SECOND });
   await world.failOver(SECOND);
   await wait();
-  assert.deepEqual(subjectsOf(BO).sort(), ['mail-back', 'mail-both', 'mail-destroyed', 'mail-undo']);
+  assert.deepEqual(subjectsOf(BO).sort(), ['mail-back', 'mail-both', 'mail-copied', 'mail-destroyed', 'mail-undo']);
   const reports = messagesOf(ANNA).map((each) => /moved to Trash.*Subject: (mail-\w+)/s.exec(String(each))?.[1]);
-  assert.deepEqual(reports.map(String).sort(), ['mail-emptied', 'mail-flagged', 'mail-trashed']);
+  assert.deepEqual(reports.map(String).sort(), ['mail-emptied', 'mail-expunged', 'mail-flagged', 'mail-homeless', 'mail-trashed']);
 });
 
 test('JMAP sending: the node, the hub or the front end fails after any record: every recipient gets one message', async (t) => {

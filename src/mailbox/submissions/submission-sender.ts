@@ -174,9 +174,9 @@ export class SubmissionSender implements SubmissionPort {
     };
     if (bodyId === null) return failed(released, '554 5.3.0 The message no longer exists');
     // Mail programs cannot cancel a submission, so their users delete the message. RFC 8621 7.5 only rules out that
-    // destroying it has this effect.
-    if (isScheduled(open) && store.submissions.wasTrashed(mailboxId, open))
-      return failed(released, '554 5.3.0 The scheduled message was moved to Trash, so it is not sent');
+    // JMAP's destroy has this effect.
+    if (isScheduled(open) && store.submissions.wasDeleted(mailboxId, open))
+      return failed(released, '554 5.3.0 The scheduled message was deleted or moved to Trash, so it is not sent');
     // The recipients' stores may have forgotten an attempt of that age.
     return this.#ageMs(released) > RETURN_WITHIN_MS ? failed(released, NO_HUB.retryAfterReply) : released;
   }

@@ -30,14 +30,16 @@ const NEXT_DUE = `SELECT mailbox, id, due_ms FROM sending_object s WHERE due_ms 
   ) ORDER BY due_ms LIMIT +?`;
 const WITH_OPEN = 'SELECT mailbox FROM sending_object WHERE due_ms IS NOT NULL ORDER BY due_ms';
 const WITH_ROWS = 'SELECT id FROM mailbox m WHERE EXISTS (SELECT 1 FROM sending_object WHERE mailbox = m.id)';
-const PLACES_OF_SIZE = `SELECT body, folder, TRUE FROM retained WHERE mailbox = ?1 AND size_bytes = ?2
-  UNION SELECT m.body, f.id, m.flags & 8 FROM folder f CROSS JOIN message m ON m.folder = f.id
+const PLACES_OF_SIZE = `SELECT body, folder, flags & 8, TRUE FROM retained WHERE mailbox = ?1 AND size_bytes = ?2
+  UNION SELECT m.body, f.id, m.flags & 8, FALSE FROM folder f CROSS JOIN message m ON m.folder = f.id
   WHERE f.mailbox = ?1 AND m.size_bytes = ?2`;
 
-interface MessagePlace {
+export interface MessagePlace {
   readonly bodyId: number;
   readonly folderId: number;
-  /** It is a deleted item, or has the flag \Deleted. */
+  /** It has the flag \Deleted, or had it when it was expunged. */
+  readonly isFlagged: boolean;
+  /** It is flagged, or a deleted item. */
   readonly isDeleted: boolean;
 }
 
@@ -113,8 +115,10 @@ export class SendingRows {
 
   /** Scans the mailbox's messages and deleted items. */
   placesOfSize(mailboxId: number, sizeBytes: number): MessagePlace[] {
-    const rows = this.#placesOfSize().all(mailboxId, sizeBytes) as unknown as readonly [number, number, number][];
-    return rows.map(([bodyId, folderId, deleted]) => ({ bodyId, folderId, isDeleted: deleted !== 0 }));
+    const rows = this.#placesOfSize().all(mailboxId, sizeBytes) as unknown as [number, number, number, number][];
+    return rows.map(([bodyId, folderId, flag, item]) => {
+      return { bodyId, folderId, isFlagged: flag !== 0, isDeleted: flag !== 0 || item !== 0 };
+    });
   }
 
   /** For apply.ts, the only writer, as are the next three. */

@@ -14,7 +14,7 @@ import type { MessageIdentities } from '../messages/message-identities.ts';
 import { isTrash } from '../messages/trash.ts';
 import type { Queries } from '../queries.ts';
 import { ObjectList, objectIn, planObjects, type StoredObject } from './object-list.ts';
-import { IDENTITY_PREFIX } from './sending-rows.ts';
+import { IDENTITY_PREFIX, type MessagePlace } from './sending-rows.ts';
 
 export const SUBMISSION = 'submission';
 
@@ -157,15 +157,18 @@ export class Submissions {
     return this.#placesOf(mailboxId, submission)[0]?.bodyId ?? null;
   }
 
-  /** Whether the message is only in Trash, or is gone and has been deleted from there. */
-  wasTrashed(mailboxId: number, submission: Submission): boolean {
-    const isInTrash = ({ folderId }: { folderId: number }): boolean => {
+  /**
+   * Whether the message is only in Trash, or is gone because it was deleted from there, was expunged, or lost its
+   * folder. JMAP's destroy and a move to another mailbox leave none of these traces.
+   */
+  wasDeleted(mailboxId: number, submission: Submission): boolean {
+    const isDiscarded = ({ folderId, isFlagged }: MessagePlace): boolean => {
       const folder = this.#port.state().queries.folderById(folderId);
-      return folder !== undefined && isTrash(folder);
+      return isFlagged || folder === undefined || isTrash(folder);
     };
     const places = this.#placesOf(mailboxId, submission);
     const current = places.filter(({ isDeleted }) => !isDeleted);
-    return current.length > 0 ? current.every(isInTrash) : places.some(isInTrash);
+    return current.length > 0 ? current.every(isDiscarded) : places.some(isDiscarded);
   }
 
   isInSent(mailboxId: number, submission: Submission): boolean {
