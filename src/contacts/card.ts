@@ -40,6 +40,12 @@ export function joinCard(properties: readonly Pick<Property, 'head' | 'value'>[]
   return `BEGIN:VCARD\r\n${properties.map(printProperty).join('')}END:VCARD\r\n`;
 }
 
+/** Sets REV, by which an import recognises an older version of the card. */
+export function withRevision(text: string, nowMs: number): string {
+  const value = new Date(nowMs).toISOString().replace(/[-:]|\.\d+/g, '');
+  return joinCard([...parseCard(text).properties.filter(({ name }) => name !== 'REV'), { head: 'REV', value }]);
+}
+
 function versionOf(lines: readonly string[]): Card['version'] {
   const line = lines.find((candidate) => /^VERSION[;:]/i.test(candidate));
   const version = parseProperty(line ?? '')?.value.trim();

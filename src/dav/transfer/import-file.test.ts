@@ -69,6 +69,31 @@ test('import: meetings that the user organises or attends, in several versions: 
   assert.equal(mailCount(), 1);
 });
 
+test('import: an older version: is skipped, and any other replaces the stored one, which becomes a deleted item', async (t) => {
+  const { anna, bring, calendar, book } = await start(t);
+  const zone = 'BEGIN:VTIMEZONE\r\nTZID:Z\r\nLAST-MODIFIED:20300101T000000Z\r\nEND:VTIMEZONE\r\nBEGIN:VEVENT';
+  const event = (title: string, stamp: string, ...lines: string[]) =>
+    eventText('e', `SUMMARY:${title}`, ...lines).replace(/(?<=DTSTAMP:)\d+/, stamp);
+  const modified = (day: string) => `LAST-MODIFIED:${day}T000000Z`;
+  await bring(calendar, event('stored', '20270105', modified('20270105')));
+  await bring(book, cardText('c', 'Stored', 'REV:2027-01-05T10:00:00Z'));
+  const steps = [
+    [calendar, event('older', '20270104'), 0],
+    [calendar, event('exported later', '20270109', modified('20270104')), 0],
+    [calendar, event('with a new zone', '20270104').replace('BEGIN:VEVENT', zone), 0],
+    [calendar, event('edited by hand', '20270105', modified('20270105')), 1],
+    [calendar, event('moved', '20270101', 'SEQUENCE:1'), 1],
+    [book, cardText('c', 'Older', 'REV:20270105T095959Z'), 0],
+    [book, cardText('c', 'Newer', 'REV;VALUE=timestamp:20270105T100001Z'), 1],
+    [book, cardText('c', 'Undated'), 1],
+  ] as const;
+  for (const [target, text, updated] of steps) {
+    const [, count, , reason = 'newer version'] = await bring(target, text);
+    assert.deepEqual([count, /newer version/.test(String(reason))], [updated, true], text);
+  }
+  assert.equal(anna.store.deletedItems.list(anna.mailbox.id, 10).length, 4);
+});
+
 test('export: by a user with a share: private events are masked at every level', async (t) => {
   const { world, client, anna, bring, exported, calendar } = await start(t);
   const foreign = targetOf(await world.addUser('ben@a.test', 1), DEFAULT_CALENDAR, anna);

@@ -14,7 +14,7 @@ import { checkRoom } from '../scheduling/room-bookings.ts';
 import { asWriter, type Handlers, type MailboxContext, type OpenCollection, openMailbox } from '../service/context.ts';
 import { checkedCalendarObject, newObject } from '../service/new-objects.ts';
 import { isMasked, textToStore } from '../service/object-view.ts';
-import { contentOf } from '../transfer/object-content.ts';
+import { contentOf, isOlder } from '../transfer/object-content.ts';
 
 export const importHandlers = {
   async importObjects(served, request) {
@@ -67,7 +67,7 @@ async function importOne(batch: Batch, given: string): Promise<ImportOutcome> {
   if (planned.next !== undefined) {
     // The key lets a retry recognise the objects that the first attempt has added.
     const next = { ...planned.next, requestKey: planned.outcome === 'unchanged' ? previous?.requestKey : key };
-    const write = { name: previous?.name ?? freeName(index, next, key), previous, next };
+    const write = { name: previous?.name ?? freeName(index, next, key), previous, next, keepsPrevious: batch.mayReplace };
     // Each booking of a room must see the earlier ones.
     if (context.owner.type === 'room') {
       await checkRoom(context, collection, next);
@@ -99,12 +99,9 @@ function isChange({ collection, index, mayReplace }: Batch, previous: ObjectEntr
   const stored = index.text(previous);
   if (contentOf(stored) === contentOf(text)) return false;
   if (!mayReplace) throw refusal('the mailbox has another version of it, which is kept');
-  if (sequenceOf(text) < sequenceOf(stored)) throw refusal('the calendar has a newer version of it');
+  const place = collection.kind === 'calendar' ? 'calendar' : 'address book';
+  if (isOlder(text, stored)) throw refusal(`the ${place} has a newer version of it`);
   return true;
-}
-
-function sequenceOf(text: string): number {
-  return text.matchAll(/^SEQUENCE:(\d+)/gim).reduce((highest, [, digits]) => Math.max(highest, Number(digits)), 0);
 }
 
 /** The name is a hash, because a UID may have any characters and length. */

@@ -32,6 +32,8 @@ export interface ObjectWrite {
   readonly previous: ObjectEntry | undefined;
   /** Undefined deletes the object. */
   readonly next: NewObject | undefined;
+  /** The replaced version becomes a deleted item, because the user has not seen what the write replaces. */
+  readonly keepsPrevious?: boolean;
 }
 
 export interface SchedulingMail
@@ -88,7 +90,9 @@ export function planChange(
     mails[at]?.sentCopy ? 'concealed' : 'sent',
   );
   const markers = newUids.slice(writes.filter(({ next }) => next).length, firstMail);
-  const deleted = writes.flatMap(({ previous, next }) => (previous && !next ? previous.messageUid : []));
+  const deleted = writes.flatMap(({ previous, next, keepsPrevious }) =>
+    previous && (!next || keepsPrevious) ? previous.messageUid : [],
+  );
   const facts = [
     ...state.queries.removedNames.plan(folder.id, named),
     ...planChecks(state, checksAfter(state, folder, change)),

@@ -30,12 +30,12 @@ export const t = defineTexts({
   ],
   importHelp: [
     {
-      calendar: 'Another version of an existing event replaces it. No invitations are sent.',
-      addressBook: 'Another version of an existing contact replaces it.',
+      calendar: 'A newer version of an existing event replaces it. No invitations are sent.',
+      addressBook: 'A newer version of an existing contact replaces it.',
     },
     {
-      calendar: 'Eine andere Fassung eines vorhandenen Termins ersetzt ihn. Es werden keine Einladungen gesendet.',
-      addressBook: 'Eine andere Fassung eines vorhandenen Kontakts ersetzt ihn.',
+      calendar: 'Eine neuere Fassung eines vorhandenen Termins ersetzt ihn. Es werden keine Einladungen gesendet.',
+      addressBook: 'Eine neuere Fassung eines vorhandenen Kontakts ersetzt ihn.',
     },
   ],
   attachmentHelp: [

@@ -1,7 +1,7 @@
 /** Reads and writes the cards of an address book for the webmail. Photos never leave the server. */
 import { Problem } from '../../../../base/problem.ts';
 import type { Checked } from '../../../../base/wire/method.ts';
-import { type Card, parseCard } from '../../../../contacts/card.ts';
+import { type Card, parseCard, withRevision } from '../../../../contacts/card.ts';
 import { contactOf, displayName, printCard } from '../../../../contacts/contact.ts';
 import type { Contact, contactSchema } from '../../../../contacts/contact-schema.ts';
 import { categoriesOf, GROUP_PROPERTIES, type GroupEdit, membersOf, printGroup } from '../../../../contacts/group.ts';
@@ -80,6 +80,7 @@ interface CardWrite {
   /** Null for a new contact, whose UID is the key. */
   readonly etag: string | null;
   readonly key: string;
+  readonly nowMs: number;
 }
 
 export async function writeContact(
@@ -101,11 +102,11 @@ export async function writeGroup(dav: DavClient, target: Target, write: CardWrit
 async function writeCard(
   dav: DavClient,
   target: Target,
-  { name, etag, key }: CardWrite,
+  { name, etag, key, nowMs }: CardWrite,
   print: (uid: string, previous: Card | undefined) => string,
 ) {
   const previous = etag === null ? undefined : (await readCard(dav, target, name)).card;
-  const text = print(previous?.uid ?? key, previous);
+  const text = withRevision(print(previous?.uid ?? key, previous), nowMs);
   const condition = etag === null ? { ifNoneMatch: ['*'] } : { ifMatch: [etag] };
   const result = await dav.call('put', { ...target, ...condition, key, name, text });
   if ('conflictsWith' in result)
