@@ -294,7 +294,13 @@ test('JMAP sending: a scheduled message is moved to Trash or expunged, or its fo
   await wait();
   assert.deepEqual(subjectsOf(BO).sort(), ['mail-back', 'mail-both', 'mail-copied', 'mail-destroyed', 'mail-undo']);
   const reports = messagesOf(ANNA).map((each) => /moved to Trash.*Subject: (mail-\w+)/s.exec(String(each))?.[1]);
-  assert.deepEqual(reports.map(String).sort(), ['mail-emptied', 'mail-expunged', 'mail-flagged', 'mail-homeless', 'mail-trashed']);
+  assert.deepEqual(reports.map(String).sort(), [
+    'mail-emptied',
+    'mail-expunged',
+    'mail-flagged',
+    'mail-homeless',
+    'mail-trashed',
+  ]);
 });
 
 test('JMAP sending: the node, the hub or the front end fails after any record: every recipient gets one message', async (t) => {

@@ -109,7 +109,7 @@ test('outside organisers: the sender has moved or cancelled the meeting before t
   assert.deepEqual(await states(), ['cancelled', 'cancelled']);
 });
 
-test('outside organisers: a new ORGANIZER: counts once the user has confirmed it, and gets her answer', async (t) => {
+test('outside organisers: a new ORGANIZER: counts only if a known sender names it and the user confirms it', async (t) => {
   const { world, send, press, put, card, textOf, sequenceOf } = await start(t);
   const ways = { webmail: press, program: (text: string) => put(BO, withAnswer(text)) };
   for (const [uid, accept] of Object.entries(ways)) {
@@ -117,10 +117,14 @@ test('outside organisers: a new ORGANIZER: counts once the user has confirmed it
     await press(version(uid, 0, FRIEND));
     const [forged, update] = [STRANGER, TEAM].map((each) => version(uid, 0, each).replace('SEQUENCE:0', 'SEQUENCE:1'));
     await send(STRANGER, forged!);
-    await assert.rejects(press(forged!, 'DECLINED'), /have not confirmed/);
-    await assert.rejects(put(BO, withAnswer(forged!, 'DECLINED')), /another organiser/);
+    assert.equal((await card(forged!)).state, 'foreign');
+    for (const answer of ['ACCEPTED', 'DECLINED'] as const) {
+      await assert.rejects(press(forged!, answer), /not confirmed as its organiser's/);
+      await assert.rejects(put(BO, withAnswer(forged!, answer)), /another organiser/);
+    }
     await assert.rejects(accept(update!), 'no mail has brought this text');
     await send(FRIEND, update!);
+    await send(STRANGER, update!);
     assert.equal(await sequenceOf(uid), 0);
     assert.deepEqual((await card(update!)).unconfirmed, { what: 'organiser', organiser: FRIEND });
     await accept(update!);

@@ -34,7 +34,7 @@ import { occasionOf } from './client-changes.ts';
 import { freeName } from './incoming-invitation.ts';
 import { schedulingLimits as limits } from './limits.ts';
 import { MeetingMemory, ownAddresses, roleIn, selfAmong } from './meeting-memory.ts';
-import { findOffer, isFromKnownSender, type Offer, takeOffer } from './offers.ts';
+import { findOffer, isKnownSender, type Offer, takeOffer } from './offers.ts';
 import { mailsOf } from './outgoing-mails.ts';
 import { checkRoom, makeOpaque } from './room-bookings.ts';
 import { findEnded, meetingObject, type Place, placesOf, readMeeting, type StoredMeeting } from './stored-meetings.ts';
@@ -44,7 +44,6 @@ const REFUSALS = {
   cancelled: 'the meeting is cancelled',
   foreign:
     "your calendar has this meeting, and the message is not confirmed as its organiser's. Answer in the calendar",
-  stranger: 'declining it would give your meeting an organiser whom you have not confirmed. Ignore the message',
 };
 
 export const invitationHandlers = {
@@ -158,7 +157,7 @@ async function meetingToAnswer(
     ? { parts: kept.parts, taken: new Set<number>() }
     : applyRequest(kept, new Meeting(message.object, kept), self, role?.self);
   const taking = { given: message, kept: place && stored, memory, isAccepted: answer !== 'DECLINED' };
-  if (offer && update.taken.size > 0 && !takeOffer(offer, taking)) throw invalid(REFUSALS.stranger);
+  if (offer && update.taken.size > 0) takeOffer(offer, taking);
   memory.self = isClosed ? (role?.self ?? self) : self;
   readdress(update.parts.values(), role?.self ?? self, memory.self);
   if (kept && kept.organiser !== message.organiser) handOver(update, message, memory.self);
@@ -186,7 +185,7 @@ function unconfirmedIn(message: Meeting, kept: StoredMeeting, offer: Offer | und
   const [id = MASTER] = new Meeting(message.object, kept.meeting).parts.keys();
   const earlier = kept.meeting.at(id);
   const isNews = earlier === undefined || compareVersions(message.main, earlier) > 0;
-  return isNews && !isFromKnownSender(offer, kept) ? { what: 'sender', organiser } : undefined;
+  return isNews && !isKnownSender(offer.sender, kept) ? { what: 'sender', organiser } : undefined;
 }
 
 /** The mail about a private meeting omits its title and location, so they are taken from the attendee's calendar. */

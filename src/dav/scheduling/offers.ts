@@ -92,7 +92,8 @@ export async function withdrawOffers(context: MailboxContext, { message, sender 
 
 /**
  * The offer of the first of these parts that has one, if the user may accept it in place of `kept`. A meeting whose
- * mail has passed DMARC takes only offers that have passed too.
+ * mail has passed DMARC takes only offers that have passed too. Every guest knows the UID, so only a sender who may
+ * already change the meeting can give it another organiser.
  */
 export async function findOffer(
   context: MailboxContext,
@@ -102,7 +103,10 @@ export async function findOffer(
 ): Promise<Offer | undefined> {
   if (context.role !== 'owner' && context.role !== 'delegate') return undefined;
   const organiser = etagOf(given.organiser ?? '');
-  const notes = (await notesOf(context, given.object.uid)).filter((each) => each.organiser === organiser);
+  const mayOffer = (sender: SenderNote): boolean =>
+    kept === undefined || kept.meeting.organiser === given.organiser || isKnownSender(sender, kept);
+  const all = await notesOf(context, given.object.uid);
+  const notes = all.filter((each) => each.organiser === organiser && mayOffer(each));
   if (notes.length === 0 || (kept && !mayReplace(context, kept, given))) return undefined;
   const invitations = Map.groupBy(notes, ({ isCancel, content }) => !isCancel && content);
   const contents = parts.map((part) => contentOf(given, part));
@@ -136,7 +140,8 @@ export async function takeStoredOffer(
   const offer = await findOffer(context, given, newsIn(given, kept?.meeting), kept);
   if (offer === undefined) return false;
   const isAccepted = newsIn(given, kept?.meeting).some((part) => hasAccepted(part, memory.self ?? ''));
-  return takeOffer(offer, { given, kept, memory, isAccepted });
+  takeOffer(offer, { given, kept, memory, isAccepted });
+  return true;
 }
 
 function* newsIn(given: Meeting, kept: Meeting | undefined): Generator<Jcal, undefined> {
@@ -158,22 +163,19 @@ interface Taking {
   readonly isAccepted: boolean;
 }
 
-/** Notes the sender in `memory`. False if a stranger would become the organiser of a meeting by being declined. */
-export function takeOffer(offer: Offer, { given, kept, memory, isAccepted }: Taking): boolean {
-  const [{ sender }, organiser = ''] = [offer, given.organiser];
-  if (kept && kept.meeting.organiser !== organiser) {
-    if (!isAccepted && !isFromKnownSender(offer, kept)) return false;
-    memory.forgetSenders();
-  }
+/** Notes the sender in `memory`. */
+export function takeOffer({ sender }: Offer, { given, kept, memory, isAccepted }: Taking): void {
+  const { organiser = '' } = given;
+  if (kept && kept.meeting.organiser !== organiser) memory.forgetSenders();
   const isOrganiser = sender !== undefined && isAddressOf(sender, organiser);
   if (isOrganiser) memory.remember(organiser, sender.isVerified ? VERIFIED : undefined);
   else if (sender !== undefined && isAccepted) memory.follow(organiser, sender);
   memory.setCandidate(organiser, kept || isAccepted || isOrganiser ? undefined : sender);
-  return true;
 }
 
-/** Whether the offer's sender may change the stored meeting. */
-export function isFromKnownSender({ sender }: Offer, { meeting: { organiser = '' }, memory }: StoredMeeting): boolean {
+/** Whether the sender may change the stored meeting. */
+export function isKnownSender(sender: SenderNote | undefined, { meeting, memory }: StoredMeeting): boolean {
+  const { organiser = '' } = meeting;
   return sender !== undefined && (isAddressOf(sender, organiser) || memory.follows(organiser, sender));
 }
 

@@ -67,7 +67,12 @@ async function importOne(batch: Batch, given: string): Promise<ImportOutcome> {
   if (planned.next !== undefined) {
     // The key lets a retry recognise the objects that the first attempt has added.
     const next = { ...planned.next, requestKey: planned.outcome === 'unchanged' ? previous?.requestKey : key };
-    const write = { name: previous?.name ?? freeName(index, next, key), previous, next, keepsPrevious: batch.mayReplace };
+    const write = {
+      name: previous?.name ?? freeName(index, next, key),
+      previous,
+      next,
+      keepsPrevious: batch.mayReplace,
+    };
     // Each booking of a room must see the earlier ones.
     if (context.owner.type === 'room') {
       await checkRoom(context, collection, next);
