@@ -38,6 +38,8 @@ export const limits = {
   keptThreads: 300,
   /** A row takes its senders and its paperclip from this many of the newest emails. */
   rowEmails: 20,
+  /** The received copies of sent messages that one conversation checks. Further ones are shown. */
+  checkedCopies: 200,
   /** With more changes than this, reloading the visible rows is cheaper. */
   changes: 250,
   /** Ids in one /get or /set. RFC 8620 suggests that servers allow at least 500. */

@@ -12,8 +12,9 @@ import { ActionBar } from './list/action-bar.tsx';
 import { type ListController, onePane, openThread } from './list/list-controller.ts';
 import { threadIdOf } from './list/row-keys.ts';
 import { NONE } from './list/selection.ts';
-import { visibleEmails } from './list/summary.ts';
+import { sentAndReceived, visibleEmails } from './list/summary.ts';
 import { Conversation } from './message/conversation.tsx';
+import { useDoubtedCopies } from './message/use-doubted-copies.ts';
 import { IconButton } from './ui/controls.tsx';
 import { Pending, Placeholder } from './ui/placeholder.tsx';
 
@@ -57,7 +58,9 @@ function Reader({ controller, rowKey }: { controller: ListController; rowKey: st
     if (onePane.matches) body.current?.focus();
   }, []);
   const matchId = scope.isSearch ? page.rows.find((row) => row.key === rowKey)?.id : undefined;
-  const visible = visibleEmails(thread ?? [], scope, cache.mailboxes, matchId);
+  const copies = sentAndReceived(thread ?? [], cache.mailboxes).flatMap(({ received }) => received);
+  const doubted = useDoubtedCopies(cache.accountId, copies);
+  const visible = visibleEmails(thread ?? [], scope, cache.mailboxes, matchId, doubted);
   // An old link still shows a conversation that is now in the trash.
   const emails = visible.length > 0 ? visible : (thread ?? []);
   useMarkRead(controller, emails);

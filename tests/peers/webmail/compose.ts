@@ -166,7 +166,7 @@ async function sendReply(page: Page, demo: Demo): Promise<void> {
 async function writeToOneself(page: Page, demo: Demo): Promise<void> {
   await startMessage(page, USER, 'Only once');
   await press(composerOf(page), 'Send');
-  await untilStored(demo, USER, 'Only once', ['INBOX', 'Sent']);
+  const [{ messageId } = {}] = await untilStored(demo, USER, 'Only once', ['INBOX', 'Sent']);
   for (const [folder, names] of [
     [/^Sent/, 'To: me'],
     [/^Inbox/, 'me'],
@@ -178,6 +178,11 @@ async function writeToOneself(page: Page, demo: Demo): Promise<void> {
     assert.deepEqual([await page.locator('.letter').count(), await row.locator('.row-tag').count()], [1, 0]);
   }
   await checkView(page, 'sent-to-oneself');
+  // A correspondent's imitation neither hides the sent message nor is hidden by it.
+  await fillMailbox(demo, [{ from: USER, subject: 'Only once', text: 'Forged', messageId }]);
+  await openFolder(page.getByRole('link', { name: /^Sent/ }));
+  await page.getByRole('link', { name: /Only once/ }).click();
+  await waitFor('both are shown', async () => (await page.locator('.letter').count()) === 2 || undefined);
 }
 
 async function surviveFailures(page: Page, demo: Demo): Promise<void> {

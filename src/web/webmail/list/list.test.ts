@@ -173,6 +173,11 @@ test('webmail list: a message and its sent copy: show as one, which is the copy 
     visibleEmails(thread, scope, mailboxes, matchId).map(({ id }) => id);
   assert.deepEqual(shown([sent, received]), ['received']);
   assert.deepEqual(shown([sent, received], folderScope('sent')), ['sent']);
+  for (const folder of ['inbox', 'sent'])
+    assert.equal(
+      visibleEmails([sent, received], folderScope(folder), mailboxes, undefined, new Set(['received'])).length,
+      2,
+    );
   assert.deepEqual(shown([sent, received, copy('reply', 'work', 'r@x')], folderScope('work')), ['received', 'reply']);
   assert.deepEqual(shown([sent, received], search, 'received'), ['received']);
   assert.deepEqual(shown([sent, received], search, 'sent'), ['sent']);

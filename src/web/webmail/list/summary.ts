@@ -6,36 +6,41 @@ import { isInScope, type Scope } from './search.ts';
 
 /**
  * A conversation includes its emails in other folders, such as Sent. Trash and Junk are kept apart from the rest.
- * `matchId` is the email that a search has found.
+ * `matchId` is the email that a search has found. The `doubted` emails do not count as copies of sent ones.
  */
 export function visibleEmails(
   thread: readonly EmailSummary[],
   scope: Scope,
   mailboxes: readonly Mailbox[] = [],
   matchId?: string,
+  doubted?: ReadonlySet<string>,
 ): readonly EmailSummary[] {
   const apart = new Set<string | undefined>(mailboxes.filter(isTrashOrJunk).map(({ id }) => id));
   const isRegular = ({ mailboxIds }: EmailSummary): boolean => Object.keys(mailboxIds).some((id) => !apart.has(id));
   const emails = thread.filter((email) => isInScope(scope, email) || (!apart.has(scope.folderId) && isRegular(email)));
-  const sentId = mailboxes.find(({ role }) => role === 'sent')?.id ?? '';
-  const hidden = new Set(sameMessages(emails).flatMap((copies) => hiddenCopies(copies, sentId, scope, matchId)));
+  const trusted = emails.filter(({ id }) => !doubted?.has(id));
+  const hidden = new Set(sentAndReceived(trusted, mailboxes).flatMap((copies) => hiddenCopies(copies, scope, matchId)));
   return emails.filter((email) => !hidden.has(email));
 }
 
-/** Groups the emails by Message-ID and author. */
-function sameMessages(emails: readonly EmailSummary[]): readonly EmailSummary[][] {
+type Copies = Readonly<Record<'sent' | 'received', readonly EmailSummary[]>>;
+
+/** The messages that are in Sent and elsewhere, judging by their Message-ID and author. Both can be forged. */
+export function sentAndReceived(emails: readonly EmailSummary[], mailboxes: readonly Mailbox[] = []): Copies[] {
+  const sentId = mailboxes.find(({ role }) => role === 'sent')?.id ?? '';
   const comparable = emails.filter(({ messageId, keywords }) => messageId?.length && !keywords['$draft']);
   const keyOf = ({ messageId, from }: EmailSummary): string => `${messageId?.[0]} ${from?.[0]?.email.toLowerCase()}`;
-  return [...Map.groupBy(comparable, keyOf).values()];
+  return [...Map.groupBy(comparable, keyOf).values()].flatMap((copies) => {
+    const { sent, received } = Object.groupBy(copies, ({ mailboxIds }) => (mailboxIds[sentId] ? 'sent' : 'received'));
+    return sent && received ? { sent, received } : [];
+  });
 }
 
 /**
  * A message that the user has also received is stored twice, because delivery adds header fields. The received copy is
  * shown, unless the user is looking for the sent one. Two received copies both stay: they are real duplicates.
  */
-function hiddenCopies(copies: readonly EmailSummary[], sentId: string, scope: Scope, matchId: string | undefined) {
-  const { sent, received } = Object.groupBy(copies, ({ mailboxIds }) => (mailboxIds[sentId] ? 'sent' : 'received'));
-  if (sent === undefined || received === undefined) return [];
+function hiddenCopies({ sent, received }: Copies, scope: Scope, matchId: string | undefined) {
   const isListed = (emails: readonly EmailSummary[]): boolean => emails.some((email) => isInScope(scope, email));
   const showsSent =
     isListed(sent) && (!isListed(received) || (scope.isSearch && sent.some(({ id }) => id === matchId)));

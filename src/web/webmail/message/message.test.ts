@@ -11,7 +11,7 @@ import {
 } from './file-types.ts';
 import { messageLimits } from './limits.ts';
 import { initiallyExpanded, outline } from './outline.ts';
-import { differingSender, isListed, listableAuthor } from './sender-checks.ts';
+import { differingSender, isListed, listableAuthor, loginOf } from './sender-checks.ts';
 
 const thread = (length: number, isSeen: (index: number) => boolean) =>
   Array.from({ length }, (_, index) => ({ id: String(index), keywords: { $seen: isSeen(index) } }));
@@ -94,4 +94,12 @@ test('message: a calendar part: gets a card only with a method that is not PUBLI
     isSchedulingPart({ name: null, type: 'text/calendar', 'header:Content-Type': ` text/calendar${parameters}` });
   assert.ok([';method=REQUEST', '; charset=utf-8;\r\n METHOD="cancel"'].every(hasCard));
   assert.ok(!['', '; method=PUBLISH', '; method="publish"', '; name="method=x.ics"'].some(hasCard));
+});
+
+test("sender checks: a login in a Received field: counts only in our hub's", () => {
+  const [ours, outside] = [
+    ' from pc ([192.0.2.1], logged in as Anna@a.test)\r\n by mx',
+    ' from pc ([192.0.2.1])\r\n by mx',
+  ];
+  assert.deepEqual([[ours, outside], [outside, ours], []].map(loginOf), ['anna@a.test', undefined, undefined]);
 });

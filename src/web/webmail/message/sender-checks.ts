@@ -21,6 +21,14 @@ export function dmarcWarning(headers: readonly Header[]): 'failed' | 'incomplete
   return result === 'fail' ? 'failed' : 'incomplete';
 }
 
+/**
+ * The user who logged in to send a message, given its Received fields. Only the first is our hub's
+ * (transport/reception/trace.ts).
+ */
+export function loginOf(received: readonly string[]): string | undefined {
+  return /^\s*from \S* \(\[[^\]]*\], logged in as ([^()\n]*)\)/.exec(received[0] ?? '')?.[1]?.toLowerCase();
+}
+
 export function differingSender({ from, sender }: Pick<Email, 'from' | 'sender'>): EmailAddress | undefined {
   const author = from?.[0]?.email.toLowerCase();
   return sender?.find(({ email }) => email.toLowerCase() !== author);

@@ -30,11 +30,19 @@ export const contactActions = {
   ),
   'save-contact': action(
     { ...place, etag: v.nullable(etag), key: idempotencyKey, contact: contactSchema },
-    async (visit, given) => (await cards()).writeContact(visit.dav, targetOf(visit, given.collection), { ...given, nowMs: visit.clock.wallMs() }),
+    async (visit, given) =>
+      (await cards()).writeContact(visit.dav, targetOf(visit, given.collection), {
+        ...given,
+        nowMs: visit.clock.wallMs(),
+      }),
   ),
   'save-contact-group': action(
     { ...place, etag: v.nullable(etag), key: idempotencyKey, label: groupName, add: members, remove: members },
-    async (visit, given) => (await cards()).writeGroup(visit.dav, targetOf(visit, given.collection), { ...given, nowMs: visit.clock.wallMs() }),
+    async (visit, given) =>
+      (await cards()).writeGroup(visit.dav, targetOf(visit, given.collection), {
+        ...given,
+        nowMs: visit.clock.wallMs(),
+      }),
   ),
   'delete-contact': action({ ...place, etag }, async (visit, given) => {
     const request = { ...targetOf(visit, given.collection), name: given.name, ifMatch: [given.etag] };
