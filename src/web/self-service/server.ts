@@ -16,6 +16,7 @@ export type Question =
   | 'folders'
   | 'rules'
   | 'senders'
+  | 'picture-senders'
   | 'deleted'
   | 'app-passwords'
   | 'passkeys'

@@ -4,10 +4,11 @@ import { readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
 import type { Demo } from '../../support/demo.ts';
 import { waitFor } from '../../support/wait.ts';
+import { callAction } from '../../support/webmail/collections.ts';
 import { type Device, onBothDevices } from '../../support/webmail/devices.ts';
 import { fillMailbox, PICTURE, type SampleMail } from '../../support/webmail/sample-mail.ts';
 import { unusualForms } from '../../support/webmail/unusual-mail.ts';
-import { logIn, type Walk } from '../../support/webmail/walk.ts';
+import { logIn, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
 import { composerOf, press, pressBelowConversation, untilStored } from '../../support/webmail/writing.ts';
 
 const SHOP = { from: 'news@shop.test', html: '<p>New this week</p><img src="https://shop.test/a.png" width="300">' };
@@ -145,6 +146,7 @@ async function newsletters({ page, other, open, check }: Device, demo: Demo): Pr
   await tab.close();
   await press(page, 'Always from this sender');
   await frameOf(page).locator('img[src^="https:"]').waitFor();
+  assert.deepEqual((await callAction(page, 'senders', {})).allowed, []);
   await page.reload();
   await letterOf(page).waitFor();
   await open('Spring offers');
@@ -154,6 +156,11 @@ async function newsletters({ page, other, open, check }: Device, demo: Demo): Pr
   await press(page.getByRole('dialog'), 'Unsubscribe');
   await letterOf(page).getByText('You have asked to be removed').waitFor();
   await untilStored(demo, other, 'leave now', ['INBOX']);
+  const before = page.url();
+  await page.goto(webmailUrl(demo, '#senders'));
+  await page.getByRole('button', { name: /^Remove .*@shop\.test/ }).waitFor();
+  await check('picture-senders');
+  await page.goto(before);
 }
 
 async function receipts({ page, user, other, open, check }: Device, demo: Demo): Promise<void> {

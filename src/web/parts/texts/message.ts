@@ -52,9 +52,10 @@ export const t = defineTexts({
   ],
   loadPictures: ['Load pictures', 'Bilder laden'],
   alwaysLoadPictures: ['Always from this sender', 'Immer von diesem Absender'],
-  senderAllowed: [
-    (address: string) => `${address} is now an allowed sender. You can change that in the settings.`,
-    (address: string) => `${address} ist jetzt ein erlaubter Absender. Das lässt sich in den Einstellungen ändern.`,
+  picturesAllowed: [
+    (address: string) => `Pictures from ${address} now always load. You can change that in the settings.`,
+    (address: string) =>
+      `Bilder von ${address} werden jetzt immer geladen. Das lässt sich in den Einstellungen ändern.`,
   ],
   truncated: [
     'This message is very long, so only its beginning is shown.',

@@ -148,6 +148,11 @@ export const t = defineTexts({
     'Mail from blocked senders goes to Junk. Mail from allowed senders stays out of Junk, if the sender can be verified. The remote pictures of an allowed address load at once.',
     'E-Mails blockierter Absender landen im Spam-Ordner. E-Mails erlaubter Absender landen nicht dort, sofern sich der Absender prüfen lässt. Externe Bilder einer erlaubten Adresse werden sofort geladen.',
   ],
+  pictureSenders: ['Senders whose pictures always load', 'Absender, deren Bilder immer geladen werden'],
+  picturesBlocked: [
+    (address: string) => `Pictures from ${address} are blocked again.`,
+    (address: string) => `Bilder von ${address} werden wieder blockiert.`,
+  ],
   emptyList: ['The list is empty.', 'Die Liste ist leer.'],
   remove: ['Remove', 'Entfernen'],
   sendersHelp: ['One address or domain in each line.', 'Eine Adresse oder Domain pro Zeile.'],

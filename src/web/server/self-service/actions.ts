@@ -28,6 +28,7 @@ import { labelActions } from './calendar/label-actions.ts';
 import { publishActions } from './calendar/publish-actions.ts';
 import { contactActions } from './contacts/contact-actions.ts';
 import { invitationActions } from './contacts/invitation-actions.ts';
+import { pictureActions } from './contacts/picture-actions.ts';
 import { shareActions } from './contacts/share-actions.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import { signInActions, signInEntrances } from './sign-in-actions.ts';
@@ -218,6 +219,7 @@ export const actions = {
   ...collectionActions,
   ...eventActions,
   ...labelActions,
+  ...pictureActions,
   ...contactActions,
   ...shareActions,
   ...publishActions,

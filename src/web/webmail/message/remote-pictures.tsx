@@ -1,4 +1,4 @@
-/** The consent to a message's remote pictures: for this message, or for its author through the user's allow list. */
+/** The consent to a message's remote pictures: for this message, or for all of its author. */
 import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/message.ts';
 import { callAction } from '../client/actions.ts';
@@ -20,17 +20,21 @@ export function RemotePictures({
   const { value: lists, status } = useLoaded(
     async (signal) => {
       // Without the lists, the pictures can still be loaded for this message.
-      const loaded = author ? await callAction('senders', {}, { signal }).catch(() => undefined) : undefined;
-      if (author && loaded && isListed(author, loaded.allowed)) onAllow();
+      if (author === undefined) return undefined;
+      const [loaded, trusted] = await Promise.all([
+        callAction('senders', {}, { signal }).catch(() => undefined),
+        callAction('picture-senders', {}, { signal }).catch(() => []),
+      ]);
+      if (loaded && !isListed(author, loaded.blocked) && isListed(author, [...loaded.allowed, ...trusted])) onAllow();
       return loaded;
     },
     [author],
   );
   const allowAuthor = async (address: string): Promise<void> => {
-    await callAction('add-senders', { list: 'allowed', text: address });
+    await callAction('set-picture-sender', { address, isOn: true });
     onAllow();
-    const undo = () => void callAction('remove-sender', { list: 'allowed', entry: address }).catch(showError);
-    showToast({ text: t.senderAllowed(address), undo });
+    const undo = () => void callAction('set-picture-sender', { address, isOn: false }).catch(showError);
+    showToast({ text: t.picturesAllowed(address), undo });
   };
   const isOffered =
     author !== undefined && (status !== undefined || (lists !== undefined && !isListed(author, lists.blocked)));
