@@ -122,6 +122,8 @@ export interface InternalSettings {
   readonly acceptedGroups: readonly string[];
   /** A shared mailbox that stands for a room, and responds to invitations itself. */
   readonly isRoom: true;
+  /** It was a user's mailbox or a room before it became shared, so its private events are not the delegates'. */
+  readonly isConverted: true;
   /** How long the spam quarantine's mailbox keeps a message. */
   readonly quarantineAgeLimitMs: number;
   /** A hold has kept the items that were deleted before this date beyond their retention. */

@@ -37,6 +37,8 @@ export class Recipient {
   /** Whether each protocol is enabled, for those that were ever set. */
   readonly protocols = new Map<LoginProtocol, boolean>();
   isShared = false;
+  /** It has become shared after its creation. */
+  isConverted = false;
   lockedBy: string | undefined;
   messageLimit: number | undefined;
   forwarding: { readonly to: Recipient; readonly keepsCopy: boolean } | undefined;

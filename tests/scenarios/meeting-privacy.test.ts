@@ -5,7 +5,7 @@ import { findCalendarPart } from '../../src/mail/message/calendar-part.ts';
 import { decodeTransferEncoding } from '../../src/mail/message/encoding/transfer-encoding.ts';
 import { parseMessage } from '../../src/mail/message/mime.ts';
 import { ANNA, BO, CY, EVA, imipMail, meetingText, ROOM, startMeetings } from '../life-cycle/start-meetings.ts';
-import { FRIEND, STRANGER } from '../life-cycle/world/names.ts';
+import { FRIEND, SECOND, STRANGER } from '../life-cycle/world/names.ts';
 
 const DETAILS = ['SUMMARY:secret title', 'LOCATION:secret place', `DESCRIPTION:${'secret '.repeat(30)}`, 'X-A:secret'];
 
@@ -54,16 +54,16 @@ test("private meetings: an outsider's mail claims to be one: the mail stays whol
   assert.deepEqual(messagesOf(BO).map(reveals), [true]);
 });
 
-test('private meetings: a conversion: warns exactly if it shows them to delegates', async (t) => {
-  const { world, run } = await startMeetings(t);
-  const warns = async (Identity: string, Type: string) => {
-    await run('Set-Mailbox', { Identity, Type });
-    return world.cluster.progress.splice(0).some((line) => /^Warning: .*private events/.test(line));
-  };
-  assert.deepEqual(
-    [await warns(BO, 'Shared'), await warns(BO, 'Shared'), await warns(CY, 'Room'), await warns(ROOM, 'Shared')],
-    [true, false, false, true],
-  );
+test('private meetings: a user or a room becomes a shared mailbox, and moves: its delegates see only their times', async (t) => {
+  const { run, put, call, targetOf } = await startMeetings(t);
+  await put(BO, meetingText('m', BO, [ROOM], ...DETAILS, 'CLASS:PRIVATE'));
+  for (const Identity of [BO, ROOM]) {
+    await run('Set-Mailbox', { Identity, Type: 'Shared' });
+    await run('Move-Mailbox', { Identity: [Identity], TargetDatabase: SECOND });
+    await run('Add-MailboxPermission', { Identity, User: ANNA });
+    const found = JSON.stringify(await call('query', { ...targetOf(Identity), user: targetOf(ANNA).user, data: {} }));
+    assert.deepEqual([found.includes('BEGIN:VEVENT'), found.includes('secret')], [true, false], Identity);
+  }
 });
 
 test('quota: the scheduling inbox, outlines and notes of senders: do not count', async (t) => {

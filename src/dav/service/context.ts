@@ -156,7 +156,8 @@ export class MailboxContext {
     if (access === undefined) return undefined;
     const properties = folder === undefined ? {} : this.store.collections.properties(folder);
     // A room's calendar holds other users' meetings, so it is masked for its managers too.
-    const seesPrivate = this.role === 'owner' || (this.role === 'delegate' && this.owner.type === 'shared');
+    const isTeamMailbox = this.owner.type === 'shared' && !this.store.settings.of(this.mailbox.id).isConverted;
+    const seesPrivate = this.role === 'owner' || (this.role === 'delegate' && isTeamMailbox);
     const masked = kind === 'addressBook' || seesPrivate ? 'none' : access === 'freeBusy' ? 'all' : 'private';
     const alarms = kind === 'calendar' ? { user: this.isManager ? undefined : this.user.guid } : undefined;
     return { kind, name, isRoom: this.owner.type === 'room', folder, properties, access, masked, alarms };

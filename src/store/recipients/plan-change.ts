@@ -60,7 +60,10 @@ export function planChange(state: PlanContext, mailboxId: number, change: Mailbo
   // Secret URLs end for good. This comes first, so that no unlock can bring one back.
   const unpublishes = isLocked === true || converts || unbinds;
   const facts: Fact[] = unpublishes ? [...planEndOfPublications(state, mailboxId)] : [];
-  const kept = { ...queries.settings.of(mailboxId), ...(unpublishes && { publications: null }) };
+  const converted = isShared === true && (converts || changesRoom) && { isConverted: true };
+  const kept = { ...queries.settings.of(mailboxId), ...(unpublishes && { publications: null }), ...converted };
+  // This precedes the new type, so that no failover in between shows the private events.
+  if (converted) facts.push(...planMailboxSettings(state, mailboxId, kept));
   // Another person may be bound next. This and a conversion record the old lock state, so they come first.
   if (unbinds) facts.push(...planEndOfSessions(state, mailboxId));
   if (isShared !== undefined) facts.push(...planType(state, mailboxId, isShared));

@@ -51,8 +51,9 @@ export const unlock = onMailbox(3, locked, () => async (scene, { caller, Identit
 
 export const convertToShared = onMailbox(2, anyMailbox, () => async (scene, { caller, Identity }, mailbox) => {
   await scene.run(caller, 'Set-Mailbox', { Identity, Type: 'Shared' }, mailbox !== undefined);
-  if (mailbox !== undefined)
-    Object.assign(mailbox, { isShared: true, password: undefined, appPasswords: [], recoveryCodes: undefined });
+  if (mailbox === undefined) return;
+  mailbox.isConverted ||= !mailbox.isShared;
+  Object.assign(mailbox, { isShared: true, password: undefined, appPasswords: [], recoveryCodes: undefined });
 });
 
 /** A shared mailbox is converted back, and any other gets a new password. */

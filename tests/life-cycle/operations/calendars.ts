@@ -127,7 +127,7 @@ async function checkAccess({ world, model }: Scene, user: Recipient, on: Recipie
     world.dav.call('remove', { ...target, name: 'absent' }).then(() => 'a deletion', refusal),
   ]);
   const level = levelOf(model, user, on);
-  const seesPrivate = on.isShared && holds(on.delegates, user);
+  const seesPrivate = on.isShared && !on.isConverted && holds(on.delegates, user);
   const isMasked = (name: string): boolean => level === 'freeBusy' || (isPrivate(name) && !seesPrivate);
   const events = [...on.objects].filter((name) => collectionOf(name) === DEFAULT_CALENDAR);
   const seen = events.map((name) => (isMasked(name) ? `the time of ${name}` : name));

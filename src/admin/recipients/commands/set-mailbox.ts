@@ -58,7 +58,7 @@ export const setMailbox = declareCommand({
       Type: z
         .enum(['Regular', 'Shared', 'Room'])
         .describe(
-          'Converts the mailbox. A shared one or a room loses its password and app passwords, and nobody logs in as it. The delegates of a shared one see its private events in full. A former room loses the age limit of 30 days that rooms get.',
+          'Converts the mailbox. A shared one or a room loses its password and app passwords, and nobody logs in as it. Its private events stay hidden from its delegates. A former room loses the age limit of 30 days that rooms get.',
         )
         .optional(),
       Password: password.optional(),
@@ -139,7 +139,6 @@ export const setMailbox = declareCommand({
     const ageWarning = await conversionWarning(context, found, given.Type, givenSettings(mailboxSettings, given));
     const changed = await applyChange(context, found, parts);
     if (ageWarning !== undefined) context.reportProgress(ageWarning);
-    if (given.Type === 'Shared') warnOfPrivateEvents(context, found);
     if (given.Type === 'Regular' && found.mailbox.isShared && role !== 'Server Administrator') {
       await endSendAs(context, changed);
       if (parts.sendOnBehalf)
@@ -152,14 +151,6 @@ export const setMailbox = declareCommand({
     else if (forwarding?.to === null) await warnOfRemainingAccess(context, changed, accessAfter.forwardingRemoval);
   },
 });
-
-/** Nobody logs in to a shared mailbox, so its delegates take the owner's place (dav/service/context.ts). */
-function warnOfPrivateEvents(context: AdminContext, { mailbox: before }: FoundMailbox): void {
-  if (before.isShared && !before.isRoom) return;
-  context.reportProgress(
-    `Warning: users with full access to ${before.address} now see its private events in full. To keep them hidden, run Set-Mailbox with -Type ${before.isRoom ? 'Room' : 'Regular -AccountDisabled:true'}.`,
-  );
-}
 
 interface GivenAccount {
   readonly AccountDisabled?: boolean | undefined;
