@@ -90,6 +90,9 @@ export const NO_RULES: SimpleRules = {
   rules: [],
 };
 
+/** For other senders, if only an internal text is given. That text may name an illness or a private number. */
+export const NEUTRAL_REPLY = 'This is an automatic reply. The recipient is not available at the moment.';
+
 const NAME = 'holdfast';
 const FIRST_LINE = '# Written by Holdfast. If you edit it, Holdfast leaves it to you from then on.';
 const REQUIRED = 'body copy date envelope fileinto imap4flags include mailbox relational vacation'.split(' ');

@@ -10,6 +10,7 @@ import { shown } from '../../mail/sieve/script-error.ts';
 import { type ScriptSet, scriptCalled, withActive, withoutScript, withScript } from '../../mail/sieve/script-set.ts';
 import {
   type Absence,
+  NEUTRAL_REPLY,
   NO_RULES,
   newForwardingRules,
   readSimpleRules,
@@ -57,7 +58,8 @@ export const ruleHandlers: readonly CopyHandler[] = [
       const before = readSimpleRules(scripts).rules;
       // A thief may have written the revoked reply, so a new one inherits nothing from it.
       const kept = absence?.internal !== undefined && wasAbsenceRevoked(scripts) ? NO_RULES.absence : before.absence;
-      const note = absence && checked({ ...kept, ...given(absence), domains: domainsOf(store, mailbox) });
+      const external = kept.external || (absence?.internal === undefined ? '' : NEUTRAL_REPLY);
+      const note = absence && checked({ ...kept, external, ...given(absence), domains: domainsOf(store, mailbox) });
       const rules = parts.rules?.map(folderFollower(store, mailbox.id)) ?? before.rules;
       const after = { ...before, ...given(parts), rules, absence: note ?? before.absence };
       checkForwardingRules(served, mailbox, before, after);

@@ -325,7 +325,10 @@ test("Revoke-MailboxAccess: a thief's automatic reply: no part of it returns wit
   await reply({ AutoReplyState: 'Disabled' });
   assert.match(await reply({ InternalMessage: 'Ill' }), /^Warning.*New bank.*\nWarning.*Pay to/, 'they are unchanged');
   await desk('Revoke-MailboxAccess', { Identity: ANNA });
-  assert.doesNotMatch(await reply({ InternalMessage: 'Anna has left' }), /bank/);
+  const afterwards = await reply({ InternalMessage: 'Anna has left' });
+  assert.doesNotMatch(afterwards, /bank|Warning/);
+  assert.match(afterwards, /"ExternalMessage":"This is an automatic reply/);
+  assert.match(await reply({ ExternalMessage: '' }), /"ExternalMessage":"This is an automatic reply/);
 });
 
 test('Revoke-MailboxAccess: a session sets something up again before it closes: that is ended too', async (t) => {

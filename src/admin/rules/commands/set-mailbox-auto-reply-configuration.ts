@@ -5,7 +5,7 @@ import { Problem } from '../../../base/problem.ts';
 import { DAY_MS } from '../../../base/units.ts';
 import { ruleMethods } from '../../../copy-api/mailboxes/rule-methods.ts';
 import { shown } from '../../../mail/sieve/script-error.ts';
-import { type Absence, simpleRuleLimits } from '../../../mail/sieve/simple-rules.ts';
+import { type Absence, NEUTRAL_REPLY, simpleRuleLimits } from '../../../mail/sieve/simple-rules.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { parseDay, parseTime } from '../../parameters/quantities.ts';
@@ -15,7 +15,6 @@ import { accessAfter, warnOfRemainingAccess } from '../../recipients/access/rema
 import { findMailbox } from '../../recipients/mailboxes.ts';
 
 const TIME_FORMS = "a time with its zone such as '2026-12-24 18:00+01:00', or a day in UTC";
-
 export const setMailboxAutoReplyConfiguration = declareCommand({
   name: 'Set-MailboxAutoReplyConfiguration',
   synopsis: "Turns a mailbox's automatic replies (out of office, absence note) on or off.",
@@ -34,7 +33,7 @@ export const setMailboxAutoReplyConfiguration = declareCommand({
         .describe('The subject of the replies; initially that of the message, prefixed with "Auto:".')
         .optional(),
       InternalMessage: note("The text for senders in the mailbox's own domains."),
-      ExternalMessage: note('The text for other senders; initially the internal one.'),
+      ExternalMessage: note('The text for other senders; initially a neutral one.'),
       ExternalAudience: z.enum(['All', 'None']).describe('Which other senders get a reply; initially All.').optional(),
     }),
   permission: 'Recipient Administrator',
@@ -67,7 +66,7 @@ export const setMailboxAutoReplyConfiguration = declareCommand({
       isOn: state && state !== 'Disabled',
       subject: given.Subject,
       internal: given.InternalMessage ?? (before.internal === '' ? given.ExternalMessage : undefined),
-      external: given.ExternalMessage,
+      external: given.ExternalMessage === '' ? NEUTRAL_REPLY : given.ExternalMessage,
       answersOthers: audience && audience === 'All',
     };
     await context.askActiveCopy(group.name, ruleMethods.setSimpleRules, { address, absence });
@@ -85,7 +84,7 @@ function warnOfEarlierText(context: AdminContext, now: Absence, given: Record<st
   };
   if (given['subject'] === undefined && now.subject !== '') warn('subject', now.subject, 'Subject');
   if (given['internal'] === undefined) warn('text for colleagues', now.internal, 'InternalMessage');
-  if (given['external'] === undefined && now.external !== '' && now.answersOthers)
+  if (given['external'] === undefined && !['', NEUTRAL_REPLY].includes(now.external) && now.answersOthers)
     warn('text for other senders', now.external, 'ExternalMessage');
 }
 
