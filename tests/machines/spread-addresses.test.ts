@@ -69,6 +69,9 @@ test('machines: spread addresses: a node loses power, returns and is serviced: t
     waitLimitMs: 6 * RETURN_MS,
   });
   await machines.setTakeoverTime(TAKEOVER_MS);
+  // On a busy machine, the start under the short takeover time may have left shares away from their homes.
+  for (const isSpread of [false, true])
+    await machines.cmdlet('Set-ClusteredMailboxServer', 'mbx01', `-SpreadAddresses:${isSpread}`);
   const failing = await machines.untilHealthy();
   const survivor = machines.otherNode(failing);
   const [moved, kept] = await machines.waitFor('the addresses are spread', async () => {
