@@ -110,7 +110,7 @@ test('outside organisers: the sender has moved or cancelled the meeting before t
 });
 
 test('outside organisers: a new ORGANIZER: counts only if a known sender names it and the user confirms it', async (t) => {
-  const { world, send, press, put, card, textOf, sequenceOf } = await start(t);
+  const { world, send, press, put, remove, card, textOf, sequenceOf } = await start(t);
   const ways = { webmail: press, program: (text: string) => put(BO, withAnswer(text)) };
   for (const [uid, accept] of Object.entries(ways)) {
     await send(FRIEND, version(uid, 0, FRIEND));
@@ -133,6 +133,9 @@ test('outside organisers: a new ORGANIZER: counts only if a known sender names i
     await send(FRIEND, version(uid, 2));
     await send(FRIEND, version(uid, 3, FRIEND));
     assert.equal(await sequenceOf(uid), 2);
+    await remove(BO, uid);
+    await accept(forged!);
+    assert.equal(await sequenceOf(uid), 1, 'once she has deleted the meeting, she may accept any other');
   }
   await put(ANNA, version('colleague', 0, ANNA));
   await send(STRANGER, version('colleague', 1, STRANGER));
