@@ -32,7 +32,7 @@ const MOVE_TO_NODE1 = 'Move-ClusteredMailboxServer mbx01 -TargetMachine node1 -M
  */
 const ENGINE_SETTINGS = `[containers]
 cgroups = "disabled"
-default_ulimits = ["nofile=4096", "nproc=4096"]
+default_ulimits = ["nofile=16384", "nproc=4096"]
 [engine]
 cgroup_manager = "cgroupfs"
 `;
