@@ -37,7 +37,7 @@ const RESPONSE_TIMEOUT_MS = 120_000;
 const TIMERS_ARE_EARLY_MS = 100;
 /** The duration of these commands depends on the size of the database, the mail or the cluster. */
 const LONG_COMMANDS =
-  /^((update|enable|backup|optimize|release|restore|import|export)-|move-(mailbox|\w+path)$|\w+-nodemaintenance$)/i;
+  /^((update|enable|backup|optimize|release|restore|import|export|search)-|move-(mailbox|\w+path)$|\w+-nodemaintenance$)/i;
 /** With these parameters the duration depends on the length of a list. */
 const LISTS = ['FromCsv', 'FromPasswdFile'];
 const SEED_TIMEOUT_MS = DAY_MS;
