@@ -6,6 +6,7 @@
  */
 import { on } from 'node:events';
 import { availableParallelism } from 'node:os';
+import { setTimeout } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { messageOf } from '../src/base/problem.ts';
 import { SmtpClient } from '../tests/support/smtp-client.ts';
@@ -21,6 +22,8 @@ export const NOOP_EVERY_MS = 20;
 export const DELIVERY_EVERY_MS = 100;
 export const SMALL_MAIL = 'Subject: small\r\n\r\nhello\r\n';
 const TO_REACH_MS = 250;
+/** The hub would close the receiver's connection while a disturbance prepares its data for minutes. */
+const KEEP_ALIVE_MS = 60_000;
 /** The work that follows in the background is watched until no serving thread is busy. */
 const AFTERMATH = { calmMs: 1_500, busyShare: 0.2, longestMs: 120_000 };
 /** After this time, the processes have reported their last turns too. */
@@ -139,8 +142,11 @@ async function measure(
     return tookMs;
   };
   try {
-    await deliver(lmtp, receiver.user, SMALL_MAIL);
-    await messages.next();
+    const begun = messages.next();
+    // The race below reports a failure, but only after the first delivery.
+    begun.catch(() => undefined);
+    do await deliver(lmtp, receiver.user, SMALL_MAIL);
+    while ((await Promise.race([begun, setTimeout(KEEP_ALIVE_MS, 'idle', { ref: false })])) === 'idle');
     const [noopMs, deliveryMs, tookMs] = await Promise.all([
       watched(NOOP_EVERY_MS, () => imap.ok('NOOP')),
       watched(DELIVERY_EVERY_MS, () => deliver(lmtp, receiver.user, SMALL_MAIL)),

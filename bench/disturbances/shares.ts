@@ -6,7 +6,7 @@ import { type Disturbances, imap, type Place, run, times, userWith } from './pla
 export const shares: Disturbances = {
   'a folder gets 1,000 grantees, and 20 levels of subfolders inherit them': sharesFolder,
   'LIST of 10,000 folders of another user': async (place, begin) =>
-    imap(await withSharedFolders(place), [], begin, ['LIST "" * RETURN (MYRIGHTS STATUS (MESSAGES))']),
+    imap(await withSharedFolders(place), [], begin, ['LIST "" * RETURN (STATUS (MESSAGES))']),
 };
 
 /** A user with full access to the mailbox that has the most folders. */
