@@ -49,7 +49,7 @@ function PictureSenders() {
   const asked = useAnswer('picture-senders');
   const change = useChange(asked.reload);
   const remove = async (address: string): Promise<string> => {
-    await ask('set-picture-sender', { address, isOn: false });
+    await ask('set-picture-sender', { sender: address, isOn: false });
     return t.picturesBlocked(address);
   };
   return (

@@ -73,7 +73,7 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     'save-task': { ...event, key: change.key, version: null, changes: {} },
     'delete-task': { ...event, key: change.key, version: '' },
     'save-label': { keyword: 'a', name: 'A', colour: '#000000' },
-    'set-picture-sender': { address: 'news@shop.test', isOn: true },
+    'set-picture-sender': { sender: 'news@shop.test', isOn: true },
     'delete-label': { keyword: 'a' },
     'create-collection': { collection },
     'change-collection': { collection },

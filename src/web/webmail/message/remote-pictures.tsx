@@ -31,9 +31,9 @@ export function RemotePictures({
     [author],
   );
   const allowAuthor = async (address: string): Promise<void> => {
-    await callAction('set-picture-sender', { address, isOn: true });
+    await callAction('set-picture-sender', { sender: address, isOn: true });
     onAllow();
-    const undo = () => void callAction('set-picture-sender', { address, isOn: false }).catch(showError);
+    const undo = () => void callAction('set-picture-sender', { sender: address, isOn: false }).catch(showError);
     showToast({ text: t.picturesAllowed(address), undo });
   };
   const isOffered =

@@ -10,7 +10,7 @@ import { MAX_ADDRESS_BYTES } from '../../../../mail/limits.ts';
 import type { Visit } from '../action.ts';
 import { action, davUser } from '../calendar/dav-user.ts';
 
-const address = v.pipe(text(MAX_ADDRESS_BYTES), v.includes('@'));
+const sender = v.pipe(text(MAX_ADDRESS_BYTES), v.includes('@'));
 
 const subjectOf = (visit: Visit) => ({ owner: davUser(visit).guid, kind: 'pictures' });
 
@@ -19,9 +19,9 @@ export const pictureActions = {
     const [stored = {}] = await readPersonal(visit.dav, davUser(visit), [subjectOf(visit)]);
     return Object.keys(stored).sort();
   }),
-  'set-picture-sender': action({ address, isOn: v.boolean() }, async (visit, given) => {
+  'set-picture-sender': action({ sender, isOn: v.boolean() }, async (visit, given) => {
     try {
-      await changePersonal(visit.dav, davUser(visit), subjectOf(visit), { [given.address]: given.isOn ? '' : null });
+      await changePersonal(visit.dav, davUser(visit), subjectOf(visit), { [given.sender]: given.isOn ? '' : null });
     } catch (cause) {
       if (!isProblem(cause, 'PropertiesTooLarge')) throw cause;
       throw new Problem(cause.code, 'Cannot add the sender: the list is full. Remove some in the settings.', { cause });
