@@ -215,6 +215,13 @@ test('send on behalf: JMAP: at once, scheduled or undone, from either account: a
   const all = ['mail-1', 'mail-2', 'mail-3', 'mail-4', 'mail-5'];
   assert.deepEqual([subjectsOf(BO).sort(), subjectsOf(INFO, 'Sent').sort()], [all, all]);
   assert.deepEqual(messagesOf(BO).map(sendersIn), Array(5).fill([`Sender: <${ANNA}>`]));
+  const delegations = async () =>
+    (await call(ANNA, 'Identity/get', { properties: ['delegation'] })).list.map((each: { delegation: unknown }) => each.delegation);
+  const accountId = accountIdOf(access.userAt(INFO));
+  assert.deepEqual(await delegations(), [null, { accountId, isOnBehalf: true }]);
+  await run('Add-MailboxPermission', { Identity: INFO, User: ANNA, SendAs: true });
+  assert.deepEqual(await delegations(), [null, { accountId, isOnBehalf: false }]);
+  await run('Remove-ADPermission', { Identity: INFO, User: ANNA, ExtendedRights: 'Send-As' });
   await send(ANNA, 'mail-revoked', { HOLDFOR: '600' });
   await set({ GrantSendOnBehalfTo: ['none'] });
   await wait();

@@ -45,6 +45,8 @@ export const senderSchema = v.object({
   name: v.string(),
   address: v.string(),
   others: v.array(v.string()),
+  /** The user who asks has Send on Behalf, and no Send As. */
+  isOnBehalf: v.optional(v.literal(true)),
 });
 export type Sender = Checked<typeof senderSchema>;
 

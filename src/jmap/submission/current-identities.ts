@@ -70,5 +70,6 @@ function identityOf(stored: readonly Identity[], owner: Sender, email: string): 
     ...(origin === 'primary' && primary?.settings),
     ...stored.find((each) => each.id === id)?.settings,
   };
-  return { id, email, ownerGuid: owner.guid, ownerName: owner.name, origin, settings };
+  const { guid: ownerGuid, name: ownerName, isOnBehalf } = owner;
+  return { id, email, ownerGuid, ownerName, origin, settings, ...(isOnBehalf && { isOnBehalf }) };
 }

@@ -10,6 +10,7 @@ import { getArguments, standardGet } from '../core/get.ts';
 import type { JsonObject } from '../core/json.ts';
 import { defineJmapMethod, SUBMISSION } from '../core/method.ts';
 import { differingFrom, parsePatch, parseProperties } from '../core/properties.ts';
+import { accountIdOf } from '../core/protocol.ts';
 import { changesArguments } from '../core/query.ts';
 import { setArguments, standardSet } from '../core/set.ts';
 import { covers, currentIdentities } from './current-identities.ts';
@@ -46,10 +47,14 @@ export const identityGet = defineJmapMethod('Identity/get', {
     const keyOf = ({ ownerGuid, origin, email }: Identity): string =>
       [ownerGuid !== context.mailbox.guid, ownerGuid !== context.user.guid, origin !== 'primary', email].join();
     const sorted = list.visible().sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1));
-    const all = new Map(sorted.map((identity) => [identity.id, propertiesOf(identity)]));
+    const represented = new Set(sorted.flatMap(({ ownerGuid, isOnBehalf }) => (isOnBehalf ? ownerGuid : [])));
+    const delegationOf = ({ ownerGuid: guid }: Identity) =>
+      guid === context.user.guid ? null : { accountId: accountIdOf({ guid }), isOnBehalf: represented.has(guid) };
+    const all = new Map(sorted.map((each) => [each.id, { ...propertiesOf(each), delegation: delegationOf(each) }]));
     return await standardGet(args, context, {
       state: list.state(),
       properties: ['email', ...Object.keys(settable), 'mayDelete'],
+      isProperty: (property) => property === 'delegation',
       foreignProperties: ['sortOrder'],
       allIds: () => all.keys(),
       read: (id) => all.get(id),
@@ -102,7 +107,8 @@ async function create(list: ObjectList<Identity>, id: string, record: JsonObject
       'forbiddenFrom',
       'Cannot create the identity: you may not send from this address. Ask an administrator.',
     );
-  const identity: Identity = { ...owned, id, email: wanted, origin: 'custom', settings, isHidden: false };
+  const { ownerGuid, ownerName } = owned;
+  const identity: Identity = { ownerGuid, ownerName, id, email: wanted, origin: 'custom', settings, isHidden: false };
   await list.change(() => withRoom(list, identity));
   return { ...differingFrom(record, propertiesOf(identity)), id };
 }

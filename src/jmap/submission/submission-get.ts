@@ -68,10 +68,11 @@ export const submissionGet = defineJmapMethod('EmailSubmission/get', {
     return standardGet(args, context, {
       state: list.state(),
       properties: PROPERTIES.split(' '),
+      isProperty: (property) => property === 'isOwn',
       allIds: () => list.visible().map((each) => each.id),
       read(submissionId) {
         const submission = findVisible(list, submissionId);
-        return submission && propertiesOf(submission);
+        return submission && { ...propertiesOf(submission), isOwn: submission.userGuid === context.user.guid };
       },
     });
   },

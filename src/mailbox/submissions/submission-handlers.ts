@@ -17,11 +17,14 @@ export const submissionHandlers: readonly CopyHandler[] = [
   committed(submissionMethods.calendarOwner, (store, guid) => submitterOf(store, guid, true)),
   committed(submissionMethods.senders, (store, { userGuid, holders }) => {
     const { access } = store.recipients;
-    const ids = [...new Set([...holders.flatMap((guid) => access.sendableBy(guid)), ...access.representedBy(holders)])];
+    const sendable = new Set(holders.flatMap((guid) => access.sendableBy(guid)));
+    const ids = [...new Set([...sendable, ...access.representedBy(holders)])];
     const granted = ids.slice(0, MAX_IDENTITIES).map((id) => store.mailboxById(id));
-    return [store.recipients.withGuid(userGuid), ...granted].flatMap((each) =>
-      each ? senderOf(each, store.recipients.aliasesOf(each.id)) : [],
-    );
+    return [store.recipients.withGuid(userGuid), ...granted].flatMap((each) => {
+      if (each === undefined) return [];
+      const isOnBehalf = each.guid !== userGuid && !sendable.has(each.id);
+      return { ...senderOf(each, store.recipients.aliasesOf(each.id)), ...(isOnBehalf && { isOnBehalf }) };
+    });
   }),
 ];
 

@@ -67,6 +67,8 @@ export interface Identity extends StoredObject {
   /** The mailbox or group that has the address. */
   readonly ownerGuid: string;
   readonly ownerName: string;
+  /** The user has Send on Behalf for the owner, and no Send As. Not kept for a custom identity. */
+  readonly isOnBehalf?: true;
   /** A custom identity was created by the user. */
   readonly origin: 'primary' | 'alias' | 'custom';
   readonly settings: {

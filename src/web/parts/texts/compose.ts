@@ -20,6 +20,16 @@ export const t = defineTexts({
   enlarge: ['Larger window', 'Größeres Fenster'],
   shrink: ['Smaller window', 'Kleineres Fenster'],
   options: ['Message options', 'Nachrichtenoptionen'],
+  writingAs: [(name: string) => `You are writing as ${name}.`, (name: string) => `Sie schreiben als ${name}.`],
+  writingOnBehalf: [
+    (name: string) => `You are writing on behalf of ${name}.`,
+    (name: string) => `Sie schreiben im Auftrag von ${name}.`,
+  ],
+  keptInOwnSent: ['The copy goes to your own Sent folder.', 'Die Kopie kommt in Ihren eigenen Ordner „Gesendet“.'],
+  keptInSentOf: [
+    (mailbox: string) => `The copy goes to the Sent folder of ${mailbox}.`,
+    (mailbox: string) => `Die Kopie kommt in den Ordner „Gesendet“ von ${mailbox}.`,
+  ],
 
   suggestions: ['Suggestions', 'Vorschläge'],
   recipientCount: [
@@ -149,6 +159,7 @@ export const t = defineTexts({
   schedule: ['Schedule', 'Planen'],
   scheduled: ['Scheduled', 'Geplant'],
   scheduledFor: [(time: string) => `Will be sent on ${time}`, (time: string) => `Wird am ${time} gesendet`],
+  scheduledIn: [(mailbox: string) => `In the mailbox ${mailbox}`, (mailbox: string) => `Im Postfach ${mailbox}`],
   nothingScheduled: ['No messages are waiting.', 'Es warten keine Nachrichten.'],
   cancelSending: ['Cancel sending', 'Senden abbrechen'],
   deletedNotSent: ['The scheduled message will not be sent.', 'Die geplante Nachricht wird nicht gesendet.'],

@@ -6,6 +6,7 @@ import { Icon } from '../../parts/icon.tsx';
 import { Fault } from '../../parts/layout.tsx';
 import { t as common } from '../../parts/texts/common.ts';
 import { t } from '../../parts/texts/compose.ts';
+import { ownAccountId } from '../client/jmap.ts';
 import { useObserved } from '../client/observable.ts';
 import { IconButton, MenuButton } from '../ui/controls.tsx';
 import { confirmAction } from '../ui/dialogs.tsx';
@@ -137,6 +138,7 @@ function HeaderFields({ open }: Props) {
   return (
     <>
       <FromField open={open} />
+      <DelegationNote from={draft.from} />
       <Recipients open={open} field="to">
         {optional
           .filter((field) => !shown.has(field))
@@ -214,6 +216,16 @@ function FromField({ open }: Props) {
         ))}
       </select>
     </div>
+  );
+}
+
+function DelegationNote({ from: { accountId, delegation, name, email } }: { from: Identity }) {
+  if (!delegation) return null;
+  const sent = accountId === ownAccountId() ? t.keptInOwnSent : t.keptInSentOf(email);
+  return (
+    <p class="compose-delegation">
+      <Icon name="user" /> {(delegation.isOnBehalf ? t.writingOnBehalf : t.writingAs)(name || email)} {sent}
+    </p>
   );
 }
 

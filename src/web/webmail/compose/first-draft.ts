@@ -1,6 +1,7 @@
 /** Builds the draft that a composer opens with. */
 import { formatDateTime } from '../../parts/texts/catalogue.ts';
 import { t } from '../../parts/texts/compose.ts';
+import { cacheOf } from '../client/accounts.ts';
 import { IMPORTANCE_PROPERTIES, isUrgent } from '../client/importance.ts';
 import { ownAccountId } from '../client/jmap.ts';
 import type { Email } from '../client/types.ts';
@@ -27,7 +28,7 @@ import { findOriginal } from './original.ts';
 const MINUTE_MS = 60_000;
 const RECEIPT_TO = 'header:Disposition-Notification-To:asAddresses';
 const PROPERTIES = [
-  ...'threadId blobId size keywords receivedAt sentAt messageId inReplyTo references'.split(' '),
+  ...'threadId mailboxIds blobId size keywords receivedAt sentAt messageId inReplyTo references'.split(' '),
   ...'from to cc bcc replyTo subject'.split(' '),
   ...IMPORTANCE_PROPERTIES,
   RECEIPT_TO,
@@ -38,7 +39,8 @@ export async function firstState(request: ComposeRequest): Promise<DraftState> {
   const loading =
     'emailId' in request ? loadEmail(accountId, request.emailId, request.mode) : Promise.resolve(undefined);
   const [email] = await Promise.all([loading, loadIdentities(accountId)]);
-  const from = chooseIdentity(identities.value, accountId, email);
+  const isSent = email?.mailboxIds[cacheOf(accountId).withRole('sent')?.id ?? ''] === true;
+  const from = chooseIdentity(identities.value, accountId, email, isSent || request.mode === 'draft');
   if (from === undefined) throw new DraftError(t.noIdentity);
   const state = { draft: emptyDraft(from), uniqueId: crypto.randomUUID(), isDirty: false, obsolete: [] };
   if (request.mode === 'draft') return await reopened(state, accountId, email!);
@@ -69,7 +71,10 @@ function contentFor(request: ComposeRequest, empty: Draft, email: Email): Partia
       : attachmentsOf(accountId, email, body.html).filter(({ cid }) => isForward || cid !== null);
   return {
     ...body,
-    ...(!isForward && { ...replyRecipients(email, identities.value, mode === 'replyAll'), inReplyTo: email.messageId }),
+    ...(!isForward && {
+      ...replyRecipients(email, identities.value, empty.from, mode === 'replyAll'),
+      inReplyTo: email.messageId,
+    }),
     attachments,
     subject: prefixSubject(isForward ? 'Fwd' : 'Re', email.subject),
     references: referencesFor(email),

@@ -4,7 +4,7 @@ import { ensureMailbox } from '../client/accounts.ts';
 import { call } from '../client/jmap.ts';
 import { checkSet, isTemporary } from '../client/responses.ts';
 import type { Email, SetResponse } from '../client/types.ts';
-import type { Identity } from './draft/draft.ts';
+import { authorFields, type Identity } from './draft/draft.ts';
 import { DraftError } from './draft/draft-sync.ts';
 import { chooseIdentity } from './draft/replies.ts';
 import { identities, loadIdentities } from './identities.ts';
@@ -21,7 +21,7 @@ export async function receivingIdentity(accountId: string, { to, cc }: Pick<Emai
 export async function sendGenerated(from: Identity, to: string, content: object, kind: 'report' | 'message') {
   const { accountId } = from;
   const mailboxIds = { [await ensureMailbox(accountId, 'sent')]: true };
-  const addresses = { from: [{ name: from.name || null, email: from.email }], to: [{ email: to }] };
+  const addresses = { ...authorFields(from), to: [{ email: to }] };
   const create = { it: { ...content, ...addresses, mailboxIds, keywords: { $seen: true } } };
   const emailId = checkSet(await call<SetResponse>('Email/set', { accountId, create })).created!['it']!.id;
   const envelope = { mailFrom: { email: kind === 'report' ? '' : from.email }, rcptTo: [{ email: to }] };

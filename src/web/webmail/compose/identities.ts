@@ -1,6 +1,7 @@
 /** The addresses that the user may send from, in all accounts, and the writing preferences of this browser. */
 import { call, ownAccountId, SUBMISSION, session } from '../client/jmap.ts';
 import { Value } from '../client/observable.ts';
+import { isJmapError } from '../client/responses.ts';
 import type { GetResponse } from '../client/types.ts';
 import type { Identity } from './draft/draft.ts';
 
@@ -11,16 +12,26 @@ export function identityKey({ accountId, id }: Identity): string {
   return `${accountId} ${id}`;
 }
 
+const PROPERTIES = 'email name replyTo bcc textSignature htmlSignature delegation'.split(' ');
+
 async function loadAccount(accountId: string): Promise<void> {
-  const { list } = await call<GetResponse<Identity>>('Identity/get', { accountId });
+  const get = (properties: string[] | null) => call<GetResponse<Identity>>('Identity/get', { accountId, properties });
+  // During a rolling upgrade, the copy may not know `delegation`.
+  const { list } = await get(PROPERTIES).catch((error: unknown) =>
+    isJmapError(error, 'invalidArguments') ? get(null) : Promise.reject(error),
+  );
   const { accounts } = session();
-  // A shared account ends its list with the user's own addresses. Mail from those belongs in the user's own folders.
-  const ownAt = list.findIndex(({ email }) => email === accounts[ownAccountId()]?.name);
-  const offered = accountId === ownAccountId() || ownAt < 0 ? list : list.slice(0, ownAt);
+  // A shared account also lists the user's other addresses. Mail from those does not belong in its folders.
+  const offered = list
+    .filter(({ delegation }) => accountId === ownAccountId() || delegation?.accountId === accountId)
+    .map((identity) => {
+      const senderAddress = identity.delegation?.isOnBehalf ? accounts[ownAccountId()]?.name : undefined;
+      return { ...identity, accountId, senderAddress };
+    });
   const rank = (each: Identity) =>
     `${Number(each.accountId !== ownAccountId())} ${each.accountId} ${Number(each.email !== accounts[each.accountId]?.name)}`;
   const others = identities.value.filter((each) => each.accountId !== accountId && each.accountId in accounts);
-  const all = [...others, ...offered.map((identity) => ({ ...identity, accountId }))];
+  const all = [...others, ...offered];
   identities.set(all.sort((a, b) => rank(a).localeCompare(rank(b))));
 }
 

@@ -3,9 +3,10 @@ import { Icon } from '../../parts/icon.tsx';
 import { formatDateTime } from '../../parts/texts/catalogue.ts';
 import { t as common } from '../../parts/texts/common.ts';
 import { t } from '../../parts/texts/compose.ts';
+import { session } from '../client/jmap.ts';
 import { openDialog } from '../ui/dialogs.tsx';
 import { openComposer } from './composer.tsx';
-import { cancelScheduled, type Scheduled, useScheduled } from './scheduled.ts';
+import { cancelScheduled, type Scheduled, useScheduled, useScheduledList } from './scheduled.ts';
 
 async function edit(scheduled: Scheduled): Promise<void> {
   const { accountId, emailId } = scheduled;
@@ -27,7 +28,7 @@ export function ScheduledNotice({ accountId, emailId }: { accountId: string; ema
 }
 
 export function ScheduledButton({ accountId, onOpen }: { accountId: string; onOpen: () => void }) {
-  const { length } = useScheduled(accountId);
+  const { length } = useScheduledList(accountId);
   const open = (): void => {
     onOpen();
     void openDialog(t.scheduled, (close) => <ScheduledList accountId={accountId} close={close} />);
@@ -40,7 +41,7 @@ export function ScheduledButton({ accountId, onOpen }: { accountId: string; onOp
 }
 
 function ScheduledList({ accountId, close }: { accountId: string; close: () => void }) {
-  const all = useScheduled(accountId);
+  const all = useScheduledList(accountId);
   if (all.length === 0) return <p>{t.nothingScheduled}</p>;
   const cancel = (scheduled: Scheduled): void => {
     close();
@@ -53,6 +54,9 @@ function ScheduledList({ accountId, close }: { accountId: string; close: () => v
           <div>
             <bdi class="named">{each.email.subject || common.noSubject}</bdi>
             <bdi class="named quiet">{each.email.to?.map(({ name, email }) => name || email).join(', ')}</bdi>
+            {each.accountId !== accountId && (
+              <span class="named quiet">{t.scheduledIn(session().accounts[each.accountId]?.name ?? '')}</span>
+            )}
             <time dateTime={each.sendAt}>{formatDateTime(each.sendAt)}</time>
           </div>
           <button type="button" class="small" onClick={() => cancel(each)}>

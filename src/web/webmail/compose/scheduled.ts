@@ -1,9 +1,9 @@
 /** The messages that the server holds for a later time. They wait in Sent, and only their submissions mark them. */
 import { t } from '../../parts/texts/compose.ts';
 import { cacheOf, ensureMailbox } from '../client/accounts.ts';
-import { call } from '../client/jmap.ts';
+import { call, ownAccountId, session } from '../client/jmap.ts';
 import type { MailCache } from '../client/mail-cache.ts';
-import { useObserved, Value } from '../client/observable.ts';
+import { Observable, useObserved, Value } from '../client/observable.ts';
 import { checkSet, isJmapError } from '../client/responses.ts';
 import type { Email, GetResponse, SetResponse } from '../client/types.ts';
 import { showToast } from '../ui/toasts.tsx';
@@ -22,7 +22,11 @@ interface Submission {
 export interface Scheduled extends Submission {
   readonly accountId: string;
   readonly email: Email;
+  /** The user has scheduled it herself. */
+  readonly isOwn: boolean;
 }
+
+const anyAccount = new Observable();
 
 /** Soonest first. */
 class ScheduledMail extends Value<readonly Scheduled[]> {
@@ -64,6 +68,7 @@ class ScheduledMail extends Value<readonly Scheduled[]> {
       email.mailboxIds[trashId] ? 'deleted' : 'kept',
     );
     this.set(kept);
+    anyAccount.notify();
     clearTimeout(this.#timer);
     // The release changes no email, so no event announces it.
     const waitMs = Math.max(0, Date.parse(kept[0]?.sendAt ?? '') - Date.now()) + composeLimits.releaseCheckMs;
@@ -82,17 +87,42 @@ async function loadScheduled(cache: MailCache): Promise<Scheduled[]> {
   });
   const ids = held.map(({ emailId }) => emailId);
   const emails = await cache.getAll<Email>('Email', ids, [...LINK_PROPERTIES, 'subject', 'to']);
+  const ownIds = await ownAmong(cache, held);
   return held.flatMap((each) => {
     const email = emails.find(({ id }) => id === each.emailId);
-    return email ? { ...each, email, accountId: cache.accountId } : [];
+    return email ? { ...each, email, accountId: cache.accountId, isOwn: ownIds.includes(each.id) } : [];
   });
+}
+
+async function ownAmong(cache: MailCache, submissions: readonly Submission[]): Promise<string[]> {
+  const ids = submissions.map(({ id }) => id);
+  if (cache.accountId === ownAccountId() || ids.length === 0) return ids;
+  // During a rolling upgrade, the copy may not know `isOwn`.
+  const { list } = await cache
+    .call<GetResponse<Scheduled>>('EmailSubmission/get', { ids, properties: ['isOwn'] })
+    .catch((error: unknown) => (isJmapError(error, 'invalidArguments') ? { list: [] } : Promise.reject(error)));
+  return list.flatMap(({ id, isOwn }) => (isOwn ? id : []));
 }
 
 const byAccount = new Map<string, ScheduledMail>();
 
-export function useScheduled(accountId: string): readonly Scheduled[] {
+function scheduledIn(accountId: string): ScheduledMail {
   if (!byAccount.has(accountId)) byAccount.set(accountId, new ScheduledMail(cacheOf(accountId)));
-  return useObserved(byAccount.get(accountId)!).value;
+  return byAccount.get(accountId)!;
+}
+
+export function useScheduled(accountId: string): readonly Scheduled[] {
+  return useObserved(scheduledIn(accountId)).value;
+}
+
+/** The account's messages. The user's own account also lists what she has scheduled in other mailboxes. */
+export function useScheduledList(accountId: string): readonly Scheduled[] {
+  useObserved(anyAccount);
+  if (accountId !== ownAccountId()) return scheduledIn(accountId).value;
+  return Object.keys(session().accounts)
+    .flatMap((id) => (longestHoldSeconds(id) > 0 ? scheduledIn(id).value : []))
+    .filter(({ isOwn }) => isOwn)
+    .sort((one, other) => Date.parse(one.sendAt) - Date.parse(other.sendAt));
 }
 
 /** Makes the message a draft again. Resolves with false after it has reported a failure. */

@@ -17,6 +17,15 @@ export interface Identity {
   readonly bcc: readonly EmailAddress[] | null;
   readonly textSignature: string;
   readonly htmlSignature: string;
+  /** Set if the address is not the user's own, but that of the mailbox or group with this account id. */
+  readonly delegation?: { readonly accountId: string; readonly isOnBehalf: boolean } | null;
+  /** The user's own address, if she writes on the other's behalf. */
+  readonly senderAddress?: string | undefined;
+}
+
+/** From and Sender, for Email/set. The hub would add Sender too, but only to the message that leaves. */
+export function authorFields({ name, email, senderAddress }: Identity) {
+  return { from: [{ name: name || null, email }], ...(senderAddress && { sender: [{ email: senderAddress }] }) };
 }
 
 /** An email or a blob. */
@@ -105,7 +114,7 @@ export function toEmail(draft: Draft, uniqueId: string, sendAt?: string) {
     ...(Object.fromEntries(lists.filter(([, list]) => list?.length)) as object),
     keywords: { $draft: true, $seen: true },
     messageId: [`${uniqueId}@${URL.parse(`https://${from.email.split('@').at(-1)}`)?.hostname ?? 'invalid'}`],
-    from: [{ name: from.name || null, email: from.email }],
+    ...authorFields(from),
     subject: subject.replace(/\p{Cc}+/gu, ' '),
     ...(sendAt && { sentAt: sendAt, receivedAt: sendAt }),
     ...(draft.isUrgent && { 'header:Importance:asText': 'high', 'header:X-Priority:asText': '1' }),

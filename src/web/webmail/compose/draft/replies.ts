@@ -13,26 +13,36 @@ function belongsTo({ email }: EmailAddress, identity: Identity): boolean {
   return [`${local}@${domain}`, `${local.split('+')[0]}@${domain}`].includes(identity.email.toLowerCase());
 }
 
-/** The identity that wrote or received the email, or else the account's first. */
-export function chooseIdentity(all: readonly Identity[], accountId: string, email?: Addressed): Identity | undefined {
-  const ofAccount = all.filter((identity) => identity.accountId === accountId);
-  const candidates = ofAccount.length > 0 ? ofAccount : all;
-  const addresses = [email?.from, email?.to, email?.cc].flatMap((list) => list ?? []);
-  return addresses.flatMap((address) => candidates.filter((each) => belongsTo(address, each)))[0] ?? candidates[0];
+/**
+ * The identity for mail that is written in an account. It is one of that mailbox's own addresses, or else one of the
+ * user's: the one that wrote or received `email`, or the first. Only an email that `isOutgoing`, in Sent or as a draft,
+ * keeps any author that the user may send as. `all` starts with the user's own account.
+ */
+export function chooseIdentity(all: readonly Identity[], accountId: string, email?: Addressed, isOutgoing = false) {
+  const nearest = all.toSorted((a, b) => Number(b.accountId === accountId) - Number(a.accountId === accountId));
+  const ofMailbox = nearest.filter(({ delegation }) => delegation?.accountId === accountId);
+  const candidates = ofMailbox.length > 0 ? ofMailbox : nearest.filter(({ delegation }) => !delegation);
+  const named = (among: readonly Identity[], ...lists: (Addressed['to'] | undefined)[]) =>
+    lists.flatMap((list) => list ?? []).flatMap((address) => among.filter((each) => belongsTo(address, each)))[0];
+  const author = isOutgoing ? named(nearest, email?.from) : undefined;
+  return author ?? named(candidates, email?.from, email?.to, email?.cc) ?? candidates.at(0);
 }
 
 /**
- * A reply to one's own message goes to its recipients again. A message to the user counts as received, because a
- * colleague or a contact form may send from the same address.
+ * A reply to a message of the mailbox in `from` goes to its recipients again. A message to that mailbox counts as
+ * received, because a colleague or a contact form may send from the same address. The user gets no copy of her own
+ * reply, but everybody else whom she could send as is an ordinary party.
  */
-export function replyRecipients(email: Addressed, own: readonly Identity[], toAll: boolean) {
-  const isOther = (address: EmailAddress) => !own.some((identity) => belongsTo(address, identity));
-  const [replyTo, from] = [email.replyTo?.filter(isOther) ?? [], email.from ?? []];
-  const author = replyTo.length > 0 ? replyTo : from.some(isOther) ? from.filter(isOther) : from;
+export function replyRecipients(email: Addressed, all: readonly Identity[], from: Identity, toAll: boolean) {
+  const isOutside = (accountId: string | undefined) => (address: EmailAddress) =>
+    !all.some((each) => each.delegation?.accountId === accountId && belongsTo(address, each));
+  const [isOther, isNotUser] = [isOutside(from.delegation?.accountId), isOutside(undefined)];
+  const [replyTo, authors] = [email.replyTo?.filter(isOther) ?? [], email.from ?? []];
+  const author = replyTo.length > 0 ? replyTo : authors.some(isOther) ? authors.filter(isOther) : authors;
   const addressed = (email.to ?? []).filter(isOther);
-  const isOwn = email.from?.some((address) => !isOther(address)) && email.to?.every(isOther);
+  const isOwn = !authors.every(isOther) && email.to?.every(isOther);
   const to = uniqueAddresses(isOwn && addressed.length > 0 ? addressed : author);
-  const cc = toAll ? uniqueAddresses([...addressed, ...(email.cc ?? []).filter(isOther)], to) : [];
+  const cc = toAll ? uniqueAddresses([...addressed, ...(email.cc ?? []).filter(isOther)].filter(isNotUser), to) : [];
   return cc.length > 0 && to.length > 0 && !to.some(isOther) ? { to: cc, cc: [] } : { to, cc };
 }
 
