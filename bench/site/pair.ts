@@ -10,7 +10,7 @@ import { indexed } from '../indexed.ts';
 import type { PartOptions } from '../part.ts';
 import { type ProcessFacts, processesOf } from '../processes.ts';
 import { CLIENTS, Generator, routeUsers } from './generator.ts';
-import { addressOf, nowMs, PASSWORD, PORTS } from './protocol.ts';
+import { addressOf, nowMs, PASSWORD, PORTS, USERS_NETWORK } from './protocol.ts';
 
 const FLOATING = ['192.0.2.20', '192.0.2.21'];
 const WITNESS = 'witness1';
@@ -76,6 +76,8 @@ export class Pair {
         await machines.cmdlet('New-Mailbox', '-FromPasswdFile', file, '-StorageGroup', group);
       }
     }
+    // The lab has no DNS for the checks of external senders.
+    await machines.cmdlet('Set-TransportConfig', '-InternalSMTPServers', USERS_NETWORK);
     const smartHost = `${CLIENTS.address}:${PORTS.smtp}`;
     await machines.cmdlet('New-SendConnector', '-Name', 'out', '-AddressSpaces', '*', '-SmartHosts', smartHost);
     // After a failover one node has both connections of each user, and some that it has yet to find dead.

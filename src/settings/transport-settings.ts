@@ -38,6 +38,13 @@ export const hubSettings = {
     byDefault: true,
     description: 'Whether incoming mail is checked (SPF, DKIM, DMARC, ARC), with the result in Authentication-Results.',
   },
+  junksDmarcFailures: {
+    name: 'JunkDmarcFailures',
+    kind: 'truth',
+    byDefault: true,
+    description:
+      'Whether mail that fails a DMARC policy of quarantine or reject goes to Junk. -HonorDmarcPolicy takes precedence.',
+  },
   honorsDmarc: {
     name: 'HonorDmarcPolicy',
     kind: 'truth',
@@ -67,7 +74,7 @@ export const hubSettings = {
     kind: 'addresses',
     byDefault: [],
     description:
-      'Addresses and networks of your own mail servers outside private networks: their mail is not checked again, and by LMTP not filtered.',
+      'Addresses and networks of your own mail servers and gateways: their mail is not checked again, and by LMTP not filtered.',
   },
   spamFilter: {
     name: 'SpamFilter',

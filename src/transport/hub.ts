@@ -122,7 +122,7 @@ export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[
     maySendAs: (sender, login) => core.maySendAs(sender, login),
     returnRoute: (recipient) => core.returnRoute(recipient),
     relayRoute: (recipient) => core.relayRoute(recipient),
-    honorsDmarc: () => settings().honorsDmarc,
+    dmarcHandling: () => (settings().honorsDmarc ? 'enforce' : settings().junksDmarcFailures ? 'junk' : 'ignore'),
     clientAt,
     policy: () => core.policy(),
     drawIdBasis: () => core.ids.drawBasis(),

@@ -71,6 +71,10 @@ export const replies = {
   },
   senderBlocked: reply(550, '5.7.1 The sender is blocked'),
   dmarcRejected: reply(550, "5.7.26 The message fails the DMARC policy of its sender's domain"),
+  lmtpStranger: reply(
+    554,
+    '5.7.1 LMTP is for internal servers: an administrator can list yours with Set-TransportConfig -InternalSMTPServers',
+  ),
   foreignDeviceSender: reply(550, '5.7.1 Relaying denied: a device must send from an accepted domain'),
   policyUnavailable: reply(451, '4.3.5 The mail policy is not available, try again later'),
   /** No recipient has the message, and some of the errors are temporary. */

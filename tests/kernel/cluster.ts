@@ -13,7 +13,6 @@ import { RemoteLoad } from './remote-load.ts';
 /** The only setting that allows for the guest's speed. With 30 s it often loses its lease right after an activation. */
 const TAKEOVER_MS = 60_000;
 const SERVER = '192.0.2.20';
-const CLIENT = '192.0.2.99';
 const BEN = { address: 'ben@example.org', password: 'secret2' };
 /** Every command costs the guest seconds of its processor. */
 const POLL_MS = 8_000;
@@ -34,8 +33,6 @@ export async function startCluster(t: TestContext): Promise<Cluster> {
     waitLimitMs: STEP_LIMIT_MS,
   });
   await machines.cmdlet('New-Mailbox', BEN.address, '-DisplayName', 'Ben', '-Password', BEN.password);
-  // The lab has no DNS for the checks of external senders.
-  await machines.cmdlet('Set-TransportConfig', '-InternalSMTPServers', CLIENT);
   await machines.setTakeoverTime(TAKEOVER_MS);
   const guest = await Guest.create(machines, image);
   await moveNodeIntoGuest(machines, guest, debianPackage);

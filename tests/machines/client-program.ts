@@ -45,7 +45,6 @@ const say = (value: unknown): boolean => process.stdout.write(`${JSON.stringify(
 const random = new SeededRandom(1);
 
 async function send(address: string, id: string): Promise<Result> {
-  // Mail by SMTP is held against DNS, which these machines do not have.
   const client = new SmtpClient({ address, port: 24, protocol: 'lmtp', responseTimeoutMs: RESPONSE_TIMEOUT_MS });
   const envelope = { sender: 'sender@example.net', recipients: [ANNA.address] };
   const [outcome = 'unknown'] = await client.send(envelope, makeMessage(id, ANNA.address, random, 1_500));

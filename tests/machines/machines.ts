@@ -154,6 +154,8 @@ export class Machines {
     for (const host of hosts) machines.start(host);
     await (shape.sharesStorage === true ? machines.untilServed() : machines.untilHealthy());
     await machines.cmdlet('New-Mailbox', ANNA.address, '-DisplayName', 'Anna', '-Password', ANNA.password);
+    // The client delivers by LMTP, and the lab has no DNS for the checks of external senders.
+    await machines.cmdlet('Set-TransportConfig', '-InternalSMTPServers', '192.0.2.0/24,2001:db8::/64');
     return machines;
   }
 

@@ -53,7 +53,7 @@ function filterStory() {
   const judge = async (text: string, envelope = {}, recipients = ['anna@example.test']): Promise<string> => {
     const whole = Buffer.from(text);
     const from = { sender: 'bo@outside.test', clientAddress: '127.0.0.1', clientName: 'helo.test', ...envelope };
-    const message = { bytes: whole.subarray(0, 9), rest: piecesOf(whole.subarray(9)), isSubmitted: false, ...from };
+    const message = { bytes: whole.subarray(0, 9), rest: piecesOf(whole.subarray(9)), isExempt: false, ...from };
     const verdict = await filter.judge(message, recipients, { id: 'id7', tls: { version: 'TLSv1.3', name: 'AES' } });
     if (verdict.kind === 'stopped') return `${verdict.reply.code} ${verdict.reply.text}`;
     return verdict.kind === 'judged' ? verdict.status : 'unjudged';

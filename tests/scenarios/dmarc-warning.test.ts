@@ -16,7 +16,7 @@ import { newDelivery } from '../../src/store/testing/store-world.ts';
 import { dmarcWarning } from '../../src/web/webmail/message/sender-checks.ts';
 
 const JO = 'jo@example.test';
-const [BANK, FORGER, INTERNAL] = ['192.0.2.1', '192.0.2.9', '10.0.0.1'];
+const [BANK, FORGER, ROUTER] = ['192.0.2.1', '192.0.2.9', '10.0.0.1'];
 const FROM = 'From: service@bank.test';
 
 const claiming = (result: string): string =>
@@ -29,7 +29,7 @@ const cases = [
   [FORGER, claiming('example.test; dmarc=pass'), 'failed'],
   [FORGER, claiming('other.test; dmarc=pass'), 'failed'],
   [BANK, claiming('other.test; dmarc=fail'), undefined],
-  [INTERNAL, claiming('example.test; dmarc=fail'), undefined],
+  [ROUTER, claiming('example.test; dmarc=pass'), 'failed'],
   [FORGER, `From: x@no-record.test\r\n${FROM}`, 'incomplete'],
   [FORGER, `${FROM}\r\nX-Padding: x${'\r\n x'.repeat(5_000)}`, 'incomplete'],
 ] as const;
@@ -50,7 +50,7 @@ test('DMARC warning: a forger claims a result or prevents the check: the reader 
   });
   const jo = await (await JmapWorld.start(t)).addUser(JO);
   for (const [index, [clientAddress, header, expected]] of cases.entries()) {
-    const envelope = { sender: 'service@bank.test', clientAddress, clientName: 'mx.bank.test', isSubmitted: false };
+    const envelope = { sender: 'service@bank.test', clientAddress, clientName: 'mx.bank.test', isExempt: false };
     const { bytes, results } = await checks.check({ ...envelope, bytes: Buffer.from(`${header}\r\n\r\n${index}\r\n`) });
     const trace = encodeTrace({ received: 'from mx.bank.test', names: new Map(), results });
     await jo.store.deliver(

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { execute } from '../../src/admin/registry.ts';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
+import { UNCHECKABLE } from '../../src/integrations/mailauth/author-check.ts';
 import { MAX_UID, MAX_USER_LIST_ENTRIES } from '../../src/mail/limits.ts';
 import { defaultTransportSettings } from '../../src/settings/transport-settings.ts';
 import type { AuthorCheck } from '../../src/transport/policy/sender-filter.ts';
@@ -19,7 +20,8 @@ const VERIFIED = { domain: 'far.test', isVerified: true };
 interface Mail {
   readonly to?: readonly string[];
   readonly sender?: string;
-  readonly from?: string;
+  /** The value of From, and any further fields. Null: there is no From. */
+  readonly from?: string | null;
   readonly client?: string;
   readonly login?: string;
   readonly spam?: SpamVerdict;
@@ -35,7 +37,13 @@ async function start(t: TestContext) {
   let [current, count]: [Mail, number] = [{}, 0];
   await world.start({
     settings: () => ({ ...defaultTransportSettings, ...world.cluster.transport }),
-    checks: { check: async ({ bytes }) => ({ bytes, results: undefined, author: current.author }) },
+    checks: {
+      check: async ({ bytes, isExempt }) => ({
+        bytes,
+        results: undefined,
+        author: isExempt ? undefined : current.author,
+      }),
+    },
     spamFilter: { judge: async () => current.spam ?? { kind: 'unknown' } },
     signer: {
       sign: async (message) => {
@@ -54,7 +62,8 @@ async function start(t: TestContext) {
     current = mail;
     const client = world.frontEnd.connect(login ? 'submission' : 'smtp', mail.client);
     if (login) assert.ok(await world.finish(client.logIn(login, 'a-long-password')));
-    const codes = await world.finish(client.replyCodes(sender, to, `From: ${from}\r\n${subject}\r\nHello\r\n`));
+    const author = from === null ? '' : `From: ${from}\r\n`;
+    const codes = await world.finish(client.replyCodes(sender, to, `${author}${subject}\r\nHello\r\n`));
     await world.deliverNewMail();
     return [...codes, ...ALL.map((address) => foldersWith(world, address, subject) || '-')].join(' ');
   };
@@ -145,11 +154,76 @@ test('sender lists: an allowed sender: leaves Junk only for its owner, when veri
   assert.equal(await send(good), filed('INBOX Junk INBOX'));
 });
 
+const failing = (dmarcAction: AuthorCheck['dmarcAction']) => ({
+  author: { ...VERIFIED, isVerified: false, dmarcAction },
+});
+
+test('DMARC: by default: a failure is junk, whatever list names the author and however it reaches a mailbox', async (t) => {
+  const { world, run, send, set } = await start(t);
+  await run('New-Mailbox', { Identity: 'held@a.test', Shared: true, StorageGroup: GROUP });
+  await run('Set-ContentFilterConfig', { QuarantineMailbox: 'held@a.test', SCLQuarantineEnabled: true });
+  await set({ Allow: `${SENDER} 192.0.2.7` });
+  await set({ Domain: 'a.test', Allow: SENDER });
+  await set({ Mailbox: EVA, Allow: SENDER });
+  for (const action of ['reject', 'quarantine'] as const)
+    assert.equal(await send(failing(action)), filed('Junk Junk Junk'));
+  assert.equal(await send(failing(undefined)), filed('INBOX INBOX INBOX'));
+  assert.equal(await send({ ...failing('reject'), client: '192.0.2.7' }), filed('INBOX INBOX INBOX'));
+  assert.equal(await send({ ...failing('reject'), spam: SPAM }), filed('- - -'), 'the quarantine still holds spam');
+  assert.equal(await send({ author: UNCHECKABLE, from: `${SENDER}, ${BO}` }), filed('Junk Junk Junk'));
+  for (const from of [null, 'root'])
+    assert.equal(await send({ author: UNCHECKABLE, from }), filed('INBOX INBOX INBOX'));
+
+  await run('New-Mailbox', { Identity: 'far@a.test', StorageGroup: SECOND, Password: 'a-long-password' });
+  await run('New-DistributionGroup', { Identity: 'all@a.test', Members: [ANNA, BO, 'far@a.test'] });
+  await run('Set-Mailbox', { Identity: ANNA, ForwardingAddress: FRIEND });
+  await run('Set-MailboxAutoReplyConfiguration', { Identity: BO, AutoReplyState: 'Enabled', ExternalMessage: 'Away' });
+  const from = `${SENDER}\r\nTo: ${BO}\r\nX-Mark: forged`;
+  assert.equal(await send({ ...failing('reject'), from, to: ['all@a.test', BO] }), '250 250 250 Junk Junk -');
+  await world.deliverWaitingMail();
+  assert.equal(foldersWith(world, 'far@a.test', 'X-Mark: forged'), 'Junk');
+  assert.deepEqual([...world.frontEnd.left.keys()], []);
+  await send({ from, to: ['all@a.test', BO] });
+  await world.deliverWaitingMail();
+  assert.deepEqual([...world.frontEnd.left.keys()].sort(), [FRIEND, SENDER].sort());
+});
+
+test('sender checks: a private client: is exempt only if listed, or under an address of ours that nobody has', async (t) => {
+  const { world, run, send } = await start(t);
+  await run('Set-Mailbox', { Identity: BO, AddEmailAddress: ['info@a.test'] });
+  await run('Set-Mailbox', { Identity: EVA, AddEmailAddress: ['*@b.test'] });
+  await run('New-DistributionGroup', { Identity: 'all@a.test', Members: [BO] });
+  const SCANNER = 'scanner@a.test';
+  const forged = { ...failing('reject'), client: '10.0.0.1', sender: SCANNER, to: [ANNA] };
+  const expect = async (folder: string, ...mails: readonly Mail[]) => {
+    for (const mail of mails)
+      assert.equal(await send({ ...forged, ...mail }), `250 250 ${folder} - -`, JSON.stringify(mail));
+  };
+  const as = (...authors: readonly (string | null)[]) => authors.map((from) => ({ from }));
+  const at = (...clients: readonly string[]) => clients.map((client) => ({ client }));
+  const privateOnes = ['::ffff:192.168.1.9', '172.16.0.9', 'fd00::9', 'fe80::9%eth0'];
+  await expect('INBOX', ...at(...privateOnes), ...as(`"${SCANNER}" <Scanner@A.test>`, 'nas@b.test', 'Scanner', null));
+  await expect('INBOX', ...['', 'scanner', 'root@nas.lan'].map((sender) => ({ sender, from: SCANNER })));
+  await expect('Junk', ...at('192.0.2.9', '2001:db8::9'), { spam: SPAM }, { sender: BO, from: SCANNER });
+  await expect('Junk', ...privateOnes.map((client) => ({ client, sender: BO })));
+  await expect(
+    'Junk',
+    ...as(BO, 'BO+x@A.test', '"bo"@a.test', `${BO}.`, 'b\u200bo@a.test', 'info@a.test', 'all@a.test'),
+  );
+  await expect('Junk', ...as(EVA, 'postmaster@a.test', SENDER, 'scanner@sub.a.test', `"${BO}" <${SCANNER}>`));
+  await expect('Junk', ...as(...[', ', '\r\nFrom: ', '\r\nSender: '].map((between) => SCANNER + between + BO)));
+  await run('Set-TransportConfig', { InternalSMTPServers: ['10.0.0.0/8'] });
+  await expect('INBOX', ...['10.0.0.1', '127.0.0.1', '::1'].map((client) => ({ client, sender: BO })));
+
+  await run('Set-TransportConfig', { InternalSMTPServers: ['none'], HonorDmarcPolicy: true });
+  assert.equal(await send({ ...forged, sender: BO }), '250 550 - - -');
+  world.frontEnd.cutOffHub(true);
+  assert.equal(await send(forged), '250 451 - - -', 'no permanent refusal while the address may be free');
+});
+
 test("DMARC: when enforced: a failure is rejected or junk, except from the organisation's allowed IP", async (t) => {
   const { run, send, set, tracked } = await start(t);
-  const failing = (dmarcAction: AuthorCheck['dmarcAction']) => ({
-    author: { ...VERIFIED, isVerified: false, dmarcAction },
-  });
+  await run('Set-TransportConfig', { JunkDmarcFailures: false });
   assert.equal(await send(failing('reject')), filed('INBOX INBOX INBOX'));
   await run('Set-TransportConfig', { HonorDmarcPolicy: true });
   await set({ Allow: 'far.test 192.0.2.7' });

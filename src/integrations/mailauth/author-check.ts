@@ -13,7 +13,14 @@ export function authorCheckOf({ dmarc, spf, dkim }: AuthenticateResult): AuthorC
   if (!dmarc) return UNCHECKABLE;
   const domain = String(dmarc.status.header?.['from'] ?? '');
   const { result } = dmarc.status;
-  if (result === 'fail') return { domain, isVerified: false, dmarcAction: actionOf(dmarc) };
+  if (result === 'fail') {
+    const action = actionOf(dmarc);
+    // mailauth also reports a failure if a lookup that could have proved the domain has timed out.
+    const isUnsure =
+      (spf !== false && spf.status.result === 'temperror' && isRelatedDomain([domain], spf.domain)) ||
+      dkim.results.some(({ status }) => status.result === 'temperror' && status.aligned);
+    return { domain, isVerified: false, dmarcAction: action && isUnsure ? 'quarantine' : action };
+  }
   if (result !== 'none') return { domain, isVerified: result === 'pass' };
   // Without a DMARC record, relaxed alignment applies.
   const hasSpf = spf !== false && spf.status.result === 'pass' && isRelatedDomain([domain], spf.domain);

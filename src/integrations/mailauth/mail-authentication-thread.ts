@@ -9,6 +9,7 @@ import { getPolicy } from 'mailauth/lib/mta-sts.js';
 import { present } from '../../base/assert.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
 import { messageOf } from '../../base/problem.ts';
+import { isRelatedDomain } from '../../mail/domains.ts';
 import type { SigningKey } from '../../mail/transit/outgoing/dkim-key.ts';
 import { trustAuthoritiesByDefault } from '../../platform/certificates/trusted-authorities.ts';
 import { machineClock } from '../../platform/process/machine.ts';
@@ -27,6 +28,8 @@ export interface CheckingJob {
   readonly sender: string;
   readonly clientAddress: string;
   readonly clientName: string;
+  /** The domain in From; '' if there is none. */
+  readonly authorDomain: string;
   /** This server's name, for the comments in the results. */
   readonly server: string;
   /** The time after which DNS lookups are given up. */
@@ -76,6 +79,11 @@ type Answer = Omit<AuthenticationResponse, 'id'>;
 
 const QUESTION_MS = 1_000;
 const POLICY_MS = 10_000;
+/**
+ * The part of a check's time in which other domains than the author's may be looked up. DMARC is looked up last, so a
+ * forger could otherwise prevent it with a slow DNS server for his own signature or envelope sender.
+ */
+const OTHER_DOMAINS_SHARE = 2 / 3;
 
 const port = present(parentPort, 'This file runs as a thread');
 const dns = new Resolver({ timeout: QUESTION_MS, tries: 2 });
@@ -99,16 +107,19 @@ async function sign({ keys }: SigningJob, message: Message): Promise<Answer> {
 }
 
 async function check(
-  { sender, clientAddress, clientName, server, dnsMs }: CheckingJob,
+  { sender, clientAddress, clientName, authorDomain, server, dnsMs }: CheckingJob,
   message: Message,
 ): Promise<Answer> {
+  const forAuthor = resolverUntil(performance.now() + dnsMs);
+  const forOthers = resolverUntil(performance.now() + dnsMs * OTHER_DOMAINS_SHARE);
+  const isAuthors = (name: string): boolean => isRelatedDomain([authorDomain], name.replace(/^_dmarc\./, ''));
   const result = await authenticate(streamOf(message), {
     sender,
     ip: clientAddress,
     helo: clientName,
     mta: server,
     disableBimi: true,
-    resolver: resolverUntil(performance.now() + dnsMs),
+    resolver: (name, type) => (isAuthors(name) ? forAuthor : forOthers)(name, type),
   });
   const { dkim, spf, dmarc, arc } = result;
   // The verdicts come first, because the header may not have room for the results of all signatures.

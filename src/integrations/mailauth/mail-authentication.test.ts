@@ -8,7 +8,6 @@ import { piecesOf } from '../../base/pieces.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
 import { dkimName, dkimText, type SigningKey } from '../../mail/transit/outgoing/dkim-key.ts';
-import { isNear } from '../../transport/reception/private-address.ts';
 import { AuthenticationWorker } from './authentication-worker.ts';
 import { MESSAGE_WORK_MS } from './limits.ts';
 import { MailAuthentication, type MailAuthenticationOptions } from './mail-authentication.ts';
@@ -76,7 +75,7 @@ const RECEIVED = {
   sender: 'anna@example.test',
   clientAddress: '192.0.2.1',
   clientName: 'mx.example.test',
-  isSubmitted: false,
+  isExempt: false,
 };
 
 test('mail authentication: what comes in: SPF, DKIM and DMARC as DNS says; a silent DNS holds nothing up for long', async (t) => {
@@ -138,22 +137,39 @@ test('mail authentication: the From domain: verified only by aligned SPF or DKIM
   }
 });
 
-test('mail authentication: by servers of our own, after a login, or switched off: DNS is not asked', async (t) => {
+test("mail authentication: a forger's DNS server is silent: the policy applies, but an unsure failure is not rejected", async (t) => {
+  const dns = new DnsServer();
+  const authentication = start(t, { dnsServers: [await dns.start()], clock: new ManualClock() });
+  t.after(() => dns.stop());
+  dns.texts.set('example.test', 'v=spf1 include:slow.test -all').set('_dmarc.example.test', 'v=DMARC1; p=reject');
+  dns.silentDomain = 'slow.test';
+  const keys = ['s1', 's2', 's3'].map((name) => ({ ...makeKey(name, 'ed25519'), domain: 'slow.test' }));
+  const other = new AuthenticationWorker({}, silentLogger);
+  t.after(() => other.close());
+  const signatures = await other.ask({ kind: 'sign', keys }, { bytes: MESSAGE });
+  const bytes = Buffer.concat([Buffer.from(signatures.join('')), MESSAGE]);
+  const actionOn = async (sender: string) => {
+    // On a stalled machine the time reserved for the policy runs out too, which is no result.
+    for (let attempt = 0; attempt < 5; attempt++) {
+      const { author, results } = await authentication.check({ ...RECEIVED, bytes, sender });
+      if (!results?.includes('dmarc=temperror')) return author?.dmarcAction;
+    }
+    return 'never checked';
+  };
+  assert.deepEqual(await Promise.all(['x@slow.test', RECEIVED.sender].map(actionOn)), ['reject', 'quarantine']);
+});
+
+test('mail authentication: an exempt sender, or switched off: DNS is not asked', async (t) => {
   const dns = new DnsServer();
   const dnsServers = [await dns.start()];
   t.after(() => dns.stop());
   const results = Buffer.concat([Buffer.from('Authentication-Results: our.test; spf=pass\r\n'), MESSAGE]);
   const authentication = start(t, { dnsServers });
-  const near = await authentication.check({ ...RECEIVED, bytes: results, clientAddress: '10.1.2.3' });
-  assert.deepEqual(near, { bytes: results, results: undefined });
-  const submitted = await authentication.check({ ...RECEIVED, bytes: results, isSubmitted: true });
+  const submitted = await authentication.check({ ...RECEIVED, bytes: results, isExempt: true });
   assert.deepEqual(submitted, { bytes: MESSAGE, results: undefined });
   const off = start(t, { dnsServers, checksSenders: () => false });
   assert.deepEqual(await off.check({ ...RECEIVED, bytes: results }), { bytes: results, results: undefined });
   assert.deepEqual(dns.asked, []);
-  for (const address of ['127.0.0.1', '::1', '::ffff:192.168.1.1', 'fe80::1%eth0', 'unknown'])
-    assert.ok(isNear(address));
-  for (const address of ['192.0.2.1', '172.32.0.1', '2001:db8::1']) assert.ok(!isNear(address), address);
 });
 
 test('mail authentication: sealed by a forwarder (ARC): passes, and fails when it was changed since', async (t) => {

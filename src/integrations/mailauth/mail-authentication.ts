@@ -9,7 +9,6 @@ import { KIB } from '../../base/units.ts';
 import { findHeaderEnd, parseHeader } from '../../mail/message/header/header.ts';
 import { printResults, withoutForgedResults } from '../../mail/transit/authentication-results.ts';
 import { authorDomain, keysFor, type SigningKey, signersOf } from '../../mail/transit/outgoing/dkim-key.ts';
-import { isNear } from '../../transport/reception/private-address.ts';
 import type { CheckedMessage, ReceivedMessage, SenderChecks } from '../../transport/reception/sender-checks.ts';
 import type { MailSigner } from '../../transport/sending/mail-signer.ts';
 import type { AuthenticationWorker } from './authentication-worker.ts';
@@ -78,17 +77,16 @@ export class MailAuthentication implements MailSigner, SenderChecks {
     return signatures.length === 0 ? unsigned('signing has failed') : signatures;
   }
 
-  /** Mail from internal servers is not checked, and keeps its results: they have checked it, or it originates there. */
-  async check({ isSubmitted, bytes: given, rest, ...from }: ReceivedMessage): Promise<CheckedMessage> {
+  async check({ isExempt, bytes: given, rest, ...from }: ReceivedMessage): Promise<CheckedMessage> {
     const { worker, clock, server: nameOf, checksSenders } = this.#options;
-    if (!checksSenders() || (!isSubmitted && isNear(from.clientAddress))) return { bytes: given, results: undefined };
+    if (!checksSenders()) return { bytes: given, results: undefined };
     const server = nameOf();
     const bytes = await runInTurns(withoutForgedResults(given, server), () => sleep(clock, 0));
-    if (isSubmitted) return { bytes, results: undefined };
+    if (isExempt) return { bytes, results: undefined };
     if (!hasOrdinaryHeader(bytes)) return { bytes, results: printResults(server, UNREADABLE), author: UNCHECKABLE };
     const startedMs = clock.monotonicMs();
     const dnsMs = startedMs < this.#shortDnsUntilMs ? SHORT_DNS_MS : DNS_MS;
-    const job = { kind: 'check', server, dnsMs, ...from } as const;
+    const job = { kind: 'check', server, dnsMs, authorDomain: authorDomain(bytes) ?? '', ...from } as const;
     const findings = worker.isBusy
       ? undefined
       : await withTimeout(this.#options.clock, CHECK_MS, worker.ask(job, { bytes, rest }));

@@ -58,6 +58,13 @@ export function* authorDomainsOf(message: Buffer): Steps<readonly string[] | und
   return fields.flatMap((field) => readingsOf(headerText(message, field)).flatMap(({ host }) => host || []));
 }
 
+/** Every address in From, Sender and their Resent forms. Undefined if the fields are too many or too long. */
+export function* shownAuthorsOf(message: Buffer): Steps<readonly string[] | undefined> {
+  const fields = yield* findFieldsInSteps(message, AUTHOR_FIELDS);
+  if (fields.length > MAX_AUTHORS || fields.some(isTooLong)) return undefined;
+  return fields.flatMap((field) => addressesShownBy(headerText(message, field))).filter((each) => each.includes('@'));
+}
+
 /** The addresses in From, without those that only its display names show. */
 export function* fromAddressesOf(message: Buffer): Steps<readonly string[]> {
   const fields = (yield* findFieldsInSteps(message, FROM_FIELD)).slice(0, MAX_AUTHORS);

@@ -27,6 +27,11 @@ export interface AuthorCheck {
   readonly dmarcAction?: 'quarantine' | 'reject' | undefined;
 }
 
+/** For mail against which its domain's policy asks for an action. `enforce`: that action is taken. */
+export type DmarcHandling = 'enforce' | 'junk' | 'ignore';
+
+const FAILS_DMARC = 'Yes, dmarc=fail';
+
 interface Transaction {
   readonly policy: MailPolicy;
   readonly sender: string;
@@ -47,7 +52,7 @@ interface MessageFacts {
   /** The addresses in From. */
   readonly authors: readonly string[];
   readonly check: AuthorCheck | undefined;
-  readonly honorsDmarc: boolean;
+  readonly dmarc: DmarcHandling;
   /** The spam filter's verdict. */
   readonly spam: string | undefined;
   readonly quarantine: QuarantineCause | undefined;
@@ -91,10 +96,11 @@ export class SenderFilter {
     const author = verifiedAuthor(facts);
     const allowed = this.#match('allowed', [author]);
     const byOrganisation = allowed.find((match) => match !== undefined && match.domain === undefined);
-    const action = facts.honorsDmarc && byOrganisation === undefined ? facts.check?.dmarcAction : undefined;
+    const action = facts.dmarc !== 'ignore' && byOrganisation === undefined ? facts.check?.dmarcAction : undefined;
+    if (action !== undefined && facts.dmarc === 'junk') return this.#marked(FAILS_DMARC, facts.quarantine);
     if (action === 'reject') return { ...replies.dmarcRejected, reason: dmarcReason(facts) };
     if (facts.quarantine?.type === 'Malware') return this.#marked(facts.spam, facts.quarantine);
-    if (action === 'quarantine') return this.#marked('Yes, dmarc=fail', { type: 'Dmarc', reason: dmarcReason(facts) });
+    if (action === 'quarantine') return this.#marked(FAILS_DMARC, { type: 'Dmarc', reason: dmarcReason(facts) });
     const blocks = this.#match('blocked', [this.#transaction.sender, ...facts.authors]);
     const blocked = blocks.some(Boolean) ? { blocked: domainsOf(blocks) } : undefined;
     if (!saysSpam(facts.spam ?? '')) return { ...this.#marked(facts.spam), lists: blocked };

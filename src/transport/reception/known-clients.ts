@@ -4,12 +4,15 @@
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { AddressSet } from '../../base/wire/address-set.ts';
+import { isLoopback, parsePeerAddress } from '../../base/wire/ip-address.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
 import { isNear } from './private-address.ts';
 
 export interface KnownClient {
   /** The client is on this machine or in a private network. */
   readonly isNear: boolean;
+  /** It is on this machine, or listed. A private address is not enough: a router may give it to any outsider. */
+  readonly isTrusted: boolean;
   /** An administrator has listed it as an internal server, which has already checked its mail. */
   readonly isInternal: boolean;
   /** An administrator allows it to send mail in our name. */
@@ -37,7 +40,10 @@ export function knownClients(settings: () => Lists): (address: string) => KnownC
     if (last?.lists.internalServers === internalServers && last.lists.signedAddresses === signedAddresses)
       return last.client;
     const isNeighbour = has(signedAddresses, address);
-    const client = { isNear: isNear(address), isInternal: isNeighbour || has(internalServers, address), isNeighbour };
+    const isInternal = isNeighbour || has(internalServers, address);
+    const ip = parsePeerAddress(address);
+    const isTrusted = isInternal || (ip !== undefined && isLoopback(ip));
+    const client = { isNear: isNear(address), isTrusted, isInternal, isNeighbour };
     known.set(address, { lists: { internalServers, signedAddresses }, client });
     return client;
   };

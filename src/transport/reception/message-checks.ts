@@ -8,7 +8,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { compileDevices, receiveConnectorsPart } from '../../mail/policy/receive-connectors.ts';
-import { authorsOf, fromAddressesOf } from '../../mail/transit/authors.ts';
+import { authorsOf, fromAddressesOf, shownAuthorsOf } from '../../mail/transit/authors.ts';
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { claimsProbe, isProbeFor } from '../../mail/transit/probe-sender.ts';
 import { withSubject } from '../../mail/transit/rewritten-subject.ts';
@@ -23,6 +23,7 @@ import { wasDeliveredToAll } from './delivery-loop.ts';
 import type { CompleteMessage } from './message-reader.ts';
 import type { Reception } from './reception-events.ts';
 import type { Login, ReceptionKind, ReceptionPorts } from './reception-ports.ts';
+import { type ScannerStatus, scannerStatus } from './scanner-mail.ts';
 import type { CheckedMessage } from './sender-checks.ts';
 import { type ClientSession, declaredBytes, loginOf, type SessionState, senderOf } from './session-state.ts';
 import type { SpamVerdict } from './spam-filter.ts';
@@ -38,10 +39,8 @@ export interface CheckOptions extends ReceptionPorts {
 
 const NOT_JUDGED: SpamVerdict = { kind: 'unknown' };
 
-/** The LMTP port is open to any client, so only private networks and the listed internal servers are trusted. */
 export function isOwnLmtp(options: CheckOptions, { remoteAddress }: ClientSession): boolean {
-  const client = options.kind === 'lmtp' ? options.clientAt(remoteAddress) : undefined;
-  return client !== undefined && (client.isNear || client.isInternal);
+  return options.kind === 'lmtp' && options.clientAt(remoteAddress).isTrusted;
 }
 
 /** A message of Test-Failover passes no filter. `addRecipient` verifies the claim. */
@@ -215,12 +214,14 @@ async function filterMessage(
   const known = filter.hasLists ? await readAuthors() : undefined;
   const refusals = filter.refusals(known);
   if (refusals !== undefined) return { verdict: { kind: 'answer', replies: refusals } };
+  const readShown = () => runInTurns(shownAuthorsOf(message.bytes), yieldTurn);
+  const client = await standingOf(options, session, isDevice, readShown);
   const [{ bytes, results, author: check }, judged] = await authenticateAndJudge(
     options,
     session,
     message,
     state,
-    isDevice,
+    client,
   );
   // No allow list overrides this: a filter that rejects may have stopped before its virus scan.
   if (judged.kind === 'stopped')
@@ -231,8 +232,12 @@ async function filterMessage(
   if (isDevice && isSpam && state.recipients.some(({ isOutgoing }) => isOutgoing))
     return { ...replyToAll(state, replies.spam.notForwarded), results, spam };
   const authors = known ?? (isSpam ? await readAuthors() : []);
-  const decided = filter.decide({ authors, check, honorsDmarc: options.honorsDmarc?.() === true, spam, quarantine });
-  if ('code' in decided) return { ...replyToAll(state, decided), results, spam };
+  const handling = options.dmarcHandling?.() ?? 'ignore';
+  // DMARC cannot be checked for a message without an author's address, but such a message forges none.
+  const isAnonymous = handling === 'junk' && check?.domain === '' && (await readShown())?.length === 0;
+  const decided = filter.decide({ authors, check, dmarc: isAnonymous ? 'ignore' : handling, spam, quarantine });
+  if ('code' in decided)
+    return { ...replyToAll(state, client === 'undecided' ? replies.recipient.undecided : decided), results, spam };
   const isTagged = subject !== undefined && saysSpam(decided.spam ?? '');
   return { ...decided, results, bytes: isTagged ? await runInTurns(withSubject(bytes, subject), yieldTurn) : bytes };
 }
@@ -259,24 +264,44 @@ async function originOf(
   return originOfSubmitted(authors, options, login, senderOf(session));
 }
 
-/** Submitted mail bypasses the spam filter, and internal servers and devices bypass sender authentication. */
+/** A trusted client has checked its mail, or is its source. So its mail keeps its Authentication-Results. */
+type Standing = 'trusted' | 'user' | ScannerStatus;
+
+async function standingOf(
+  options: CheckOptions,
+  session: ClientSession,
+  isDevice: boolean,
+  readShown: () => Promise<readonly string[] | undefined>,
+): Promise<Standing> {
+  if (options.kind === 'submission') return 'user';
+  const { isTrusted, isNear } = options.clientAt(session.remoteAddress);
+  if (isTrusted || isDevice) return 'trusted';
+  return isNear ? await scannerStatus(options, senderOf(session), await readShown()) : 'other';
+}
+
+/** Submitted mail bypasses the spam filter. */
 async function authenticateAndJudge(
   options: CheckOptions,
   session: ClientSession,
   { bytes, rest }: CompleteMessage,
   { recipients }: SessionState,
-  isDevice: boolean,
+  standing: Standing,
 ): Promise<[CheckedMessage, SpamVerdict]> {
   if (isOwnLmtp(options, session) || isProbe(session)) return [{ bytes, results: undefined }, NOT_JUDGED];
   const { checks, spamFilter } = options;
   const names = recipients.map(({ name }) => name);
-  const isSubmitted = options.kind === 'submission';
+  const isSubmitted = standing === 'user';
   const client = { clientAddress: session.remoteAddress, clientName: String(session.hostNameAppearsAs) };
-  const message = { bytes, rest, sender: senderOf(session), ...client, isSubmitted };
+  const message = {
+    bytes,
+    rest,
+    sender: senderOf(session),
+    ...client,
+    isExempt: isSubmitted || standing === 'scanner',
+  };
   const connection = { id: session.id, tls: session.tlsOptions || undefined };
-  const isChecked = isSubmitted || !(isDevice || options.clientAt(message.clientAddress).isInternal);
   return await Promise.all([
-    (isChecked ? checks?.check(message) : undefined) ?? { ...message, results: undefined },
+    (standing === 'trusted' ? undefined : checks?.check(message)) ?? { ...message, results: undefined },
     spamFilter !== undefined && !isSubmitted ? spamFilter.judge(message, [...new Set(names)], connection) : NOT_JUDGED,
   ]);
 }

@@ -130,16 +130,17 @@ test('submission: blind copies are taken out, a date and an id are added: nothin
   assert.equal(third, `From: ${ANNA}\r\nDate: today\r\nMessage-Id: <1@x>\r\n\r\nx\r\n`);
 });
 
-test('known clients: loopback and private networks are near, and nobody writes in our name until he is named', () => {
+test('known clients: only loopback is trusted unlisted, and nobody writes in our name until he is named', () => {
   const clientAt = knownClients(() => ({ signedAddresses: ['192.0.2.7'], internalServers: ['198.51.100.0/24'] }));
   const shown = (address: string) => Object.entries(clientAt(address)).flatMap(([name, is]) => (is ? name : []));
-  assert.deepEqual(['127.0.0.1', '10.1.1.1', '192.0.2.8', '198.51.100.9', '::ffff:192.0.2.7'].map(shown), [
-    ['isNear'],
-    ['isNear'],
-    [],
-    ['isInternal'],
-    ['isInternal', 'isNeighbour'],
-  ]);
+  for (const [expected, ...addresses] of [
+    ['isNear,isTrusted', '127.0.0.1', '127.8.0.1', '::1', '::ffff:127.0.0.1'],
+    ['isNear', '10.1.1.1', '::ffff:192.168.1.1', 'fd00::1', 'fe80::1%eth0', '169.254.0.1', 'unknown'],
+    ['', '192.0.2.8', '172.32.0.1', '2001:db8::1', '::127.0.0.1'],
+    ['isTrusted,isInternal', '198.51.100.9'],
+    ['isTrusted,isInternal,isNeighbour', '::ffff:192.0.2.7'],
+  ])
+    for (const address of addresses) assert.equal(shown(address).join(), expected, address);
 });
 
 test('known clients: an administrator removes an address: its next message is from outside', () => {
@@ -147,21 +148,25 @@ test('known clients: an administrator removes an address: its next message is fr
   const clientAt = knownClients(() => lists);
   assert.equal(clientAt('192.0.2.7').isNeighbour, true);
   lists.signedAddresses = [];
-  assert.deepEqual(clientAt('192.0.2.7'), { isNear: false, isInternal: true, isNeighbour: false });
+  assert.deepEqual(clientAt('192.0.2.7'), { isNear: false, isTrusted: true, isInternal: true, isNeighbour: false });
   lists.internalServers = [];
   assert.equal(clientAt('192.0.2.7').isInternal, false);
 });
 
-test('LMTP: from a far address: checked and filtered as mail from outside, unless an administrator has named it', async (t) => {
+test('LMTP: an unlisted client: refused at a public address, and checked and filtered at a private one', async (t) => {
   const { story, send, trace } = await talking(t, 'lmtp');
-  story.known = { isNear: false, isInternal: false, isNeighbour: false };
+  story.known = { isNear: false, isTrusted: false, isInternal: false, isNeighbour: false };
+  const stranger = await story.hasty();
+  assert.match(await stranger.reply(), /^554 5\.7\.1 .*-InternalSMTPServers/);
+  await stranger.until(() => false);
+  story.known = { ...story.known, isNear: true };
   await send('Subject: x');
   assert.deepEqual([trace().origin, trace().results], ['outside', 'example.com; spf=pass']);
   assert.match(await send('Delivered-To: bernd@example.com'), /^554 5\.4\.6 /);
   story.spam = { kind: 'stopped', reply: replies.spam.refused() };
   assert.match(await send('Subject: x'), /^550 5\.7\.1 /);
   for (const isNeighbour of [false, true]) {
-    story.known = { isNear: false, isInternal: true, isNeighbour };
+    story.known = { isNear: false, isTrusted: true, isInternal: true, isNeighbour };
     assert.match(await send('Subject: x'), /^250 /);
     assert.deepEqual([trace().origin, trace().results], [isNeighbour ? 'neighbour' : 'outside', undefined]);
   }

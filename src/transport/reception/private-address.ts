@@ -1,4 +1,4 @@
-/** Recognises the addresses of this machine and of private networks. Mail from there comes through internal servers. */
+/** Recognises the addresses of this machine and of private networks. */
 import { isLinkLocal, isPrivateRange, parsePeerAddress } from '../../base/wire/ip-address.ts';
 
 /** Text that is not an IP address counts as near too. */

@@ -3,6 +3,7 @@ import type { CurrentAddresses } from '../../directory/login/own-addresses.ts';
 import type { RecipientLookup, RecipientMailbox } from '../../directory/recipients.ts';
 import type { SendAsResponse } from '../../directory/send-as.ts';
 import type { MailPolicy } from '../policy/mail-policy.ts';
+import type { DmarcHandling } from '../policy/sender-filter.ts';
 import type { replies } from '../replies.ts';
 import type { AcceptedRecipient, IncomingMessage, Verdict } from './acceptance.ts';
 import type { KnownClient } from './known-clients.ts';
@@ -22,8 +23,8 @@ export interface ReceptionPorts {
   outboundRoute(recipient: string, storageGroup: string): Promise<OutboundRoute>;
   /** Routes a device's mail for an external address through any storage group. */
   relayRoute(recipient: string): Promise<AcceptedRecipient | Exclude<OutboundRoute, 'open'>>;
-  /** Absent: DMARC policies are not enforced. */
-  readonly honorsDmarc?: () => boolean;
+  /** Absent: DMARC policies are ignored. */
+  readonly dmarcHandling?: () => DmarcHandling;
   /** Checks a sender address that is not one of the user's own. */
   maySendAs(sender: string, login: Login): Promise<SendAsResponse>;
   /** Resolves the SRS return address of forwarded mail to the original sender. Undefined for other addresses. */

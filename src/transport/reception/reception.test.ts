@@ -57,7 +57,7 @@ test('reception: who a message is really from: looked for where strangers speak,
   };
   const { checked, results } = await resultsOf('smtp');
   assert.equal(results, 'example.com; spf=pass');
-  const client = { clientAddress: '127.0.0.1', clientName: 'mx.example.org', isSubmitted: false };
+  const client = { clientAddress: '127.0.0.1', clientName: 'mx.example.org', isExempt: false };
   assert.deepEqual(checked, [
     { bytes: Buffer.from('x\r\n'), rest: undefined, sender: 'sender@example.org', ...client },
   ]);

@@ -9,8 +9,8 @@ export interface ReceivedMessage extends HeldMessage {
   readonly clientAddress: string;
   /** The name that the client gave in EHLO. */
   readonly clientName: string;
-  /** The client has logged in, so its sender needs no authentication. */
-  readonly isSubmitted: boolean;
+  /** The sender needs no authentication, as after a login. Forged results are still removed. */
+  readonly isExempt: boolean;
 }
 
 export interface CheckedMessage {

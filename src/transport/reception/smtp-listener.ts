@@ -1,7 +1,7 @@
 /**
- * One listening port. Port 25 (smtp) takes mail for our recipients from any client. Port 24 (lmtp) does the same with a
- * reply for each recipient, and does not check mail from our own servers again. Ports 587 and 465 (submission; 465 with
- * implicit TLS, RFC 8314 3.3) take mail from logged-in users, also for other domains.
+ * One listening port. Port 25 (smtp) takes mail for our recipients from any client. Port 24 (lmtp) takes it from our own
+ * servers, without a second check, and from private networks, with a reply for each recipient. Ports 587 and 465
+ * (submission; 465 with implicit TLS, RFC 8314 3.3) take mail from logged-in users, also for other domains.
  */
 
 import type net from 'node:net';
@@ -156,6 +156,8 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   override onConnect(session: SMTPServerSession, callback: Callback): void {
     this.#states.set(session, { failedLogins: 0, policy: noPolicy, recipients: [], rcpts: [] });
     const { kind, allowPlaintextLogin } = this.#ports;
+    const { isNear, isTrusted } = this.#ports.clientAt(session.remoteAddress);
+    if (this.isLmtp && !isNear && !isTrusted) return callback(errorOf(replies.lmtpStranger));
     // AUTH is disabled before TLS: refusing a plaintext password afterwards would be too late.
     if (kind === 'submission' && !allowPlaintextLogin) session.disabledCommands = [...NEVER, 'AUTH'];
     let sameAddress = 0;

@@ -33,7 +33,7 @@ export class ReceptionStory {
   spam: SpamVerdict = { kind: 'unknown' };
   offersScram = false;
   /** What is known of every client. */
-  known: KnownClient = { isNear: true, isInternal: false, isNeighbour: false };
+  known: KnownClient;
   readonly memory: ReceivingMemory;
   readonly #listener: SmtpListener;
   readonly #clients: RawSmtpClient[] = [];
@@ -46,6 +46,7 @@ export class ReceptionStory {
     implicitTls = false,
   ) {
     const all = { ...receptionLimits, ...defaultSmtpConnections, maxConnectionsPerAddress: 1_000, ...limits };
+    this.known = { isNear: true, isTrusted: kind === 'lmtp', isInternal: false, isNeighbour: false };
     this.memory = new ReceivingMemory(realClock, all);
     this.#listener = new SmtpListener({
       kind,
@@ -76,7 +77,7 @@ export class ReceptionStory {
       checks: {
         check: async (message) => {
           this.checked.push(message);
-          return { bytes: message.bytes, results: message.isSubmitted ? undefined : 'example.com; spf=pass' };
+          return { bytes: message.bytes, results: message.isExempt ? undefined : 'example.com; spf=pass' };
         },
       },
       login: Object.assign(logIn, {

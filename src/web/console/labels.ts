@@ -12,6 +12,7 @@ const labels: Readonly<Record<string, string>> = {
   CCRTargetNode: 'Machine',
   CertificateDomains: 'Names',
   CheckSenders: 'Check SPF, DKIM and DMARC',
+  JunkDmarcFailures: 'File forged mail into Junk',
   HonorDmarcPolicy: 'Enforce DMARC policies',
   MaxReceiveSize: 'Maximum size of incoming mail',
   MaxSendSize: 'Maximum size of sent mail',

@@ -197,6 +197,7 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
       'MaxDumpsterSizePerStorageGroup',
       'MaxDumpsterTime',
       'CheckSenders',
+      'JunkDmarcFailures',
       'HonorDmarcPolicy',
       'MaxReceiveSize',
       'MaxSendSize',

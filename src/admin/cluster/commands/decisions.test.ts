@@ -254,7 +254,12 @@ test('transport: defaults of 2007; set, warned of when one message would push al
   Object.assign(times, { ExternalRecipientsPerHour: null, ExternalRecipientsPerDay: null });
   Object.assign(times, { MessageTrackingLogMaxAge: '30.00:00:00', MessageTrackingLogMaxDirectorySize: '1GB' });
   Object.assign(times, { MessageTrackingLogSubjectLoggingEnabled: true });
-  Object.assign(times, { HonorDmarcPolicy: false, MaxReceiveSize: '50MB', MaxSendSize: '50MB' });
+  Object.assign(times, {
+    JunkDmarcFailures: true,
+    HonorDmarcPolicy: false,
+    MaxReceiveSize: '50MB',
+    MaxSendSize: '50MB',
+  });
   const defaults = { MaxDumpsterSizePerStorageGroup: '18MB', MaxDumpsterTime: '7.00:00:00', ...times };
   assert.deepEqual(await shown(), { ...defaults, CheckSenders: true, SpamFilter: null });
   await run(cluster, 'Set-TransportConfig', { MaxDumpsterSizePerStorageGroup: '20MB' });

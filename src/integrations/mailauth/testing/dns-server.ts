@@ -16,13 +16,16 @@ export class DnsServer {
   readonly asked: string[] = [];
   /** While true, queries are received but get no response. */
   isSilent = false;
+  /** The same, for the names in this domain only. */
+  silentDomain: string | undefined;
   readonly #socket: Socket = createSocket('udp4');
 
   /** Returns the server's address, in the form that `Resolver.setServers` takes. */
   async start(): Promise<string> {
     this.#socket.on('message', (request, { port, address }) => {
       const response = this.#answer(request);
-      if (!this.isSilent) this.#socket.send(response, port, address);
+      const isMuted = this.silentDomain !== undefined && this.asked.at(-1)?.endsWith(this.silentDomain);
+      if (!this.isSilent && !isMuted) this.#socket.send(response, port, address);
     });
     await new Promise<void>((resolve) => this.#socket.bind(0, '127.0.0.1', resolve));
     return `127.0.0.1:${this.#socket.address().port}`;

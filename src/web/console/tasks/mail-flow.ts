@@ -164,7 +164,8 @@ export const editSpamFilter = transportTask('spam filter', [
 
 export const editSenderChecks = transportTask('sender checks', [
   { name: 'CheckSenders' },
-  { name: 'HonorDmarcPolicy', help: "Rejects or quarantines forged mail, as the sender's domain asks." },
+  { name: 'JunkDmarcFailures' },
+  { name: 'HonorDmarcPolicy', help: "Rejects or quarantines it instead, as the sender's domain asks." },
   { name: 'InternalSMTPServers', help: 'Addresses or networks whose mail is not checked again.', cleared: 'none' },
 ]);
 
