@@ -45,4 +45,6 @@ export const neededLevel = {
   // The [replacement of a node](docs/operations/nodes.md#replace-a-node), and a witness log that outlasts an eviction.
   // Below: `-Replace` is refused, and evicting the last copy that can use a witness log ends that log.
   nodeReplacement: 10,
+  // The [users' pages on port 443](docs/guide/self-service.md#ports). Below: `-UsePort443:true` is refused.
+  usersOnPort443: 10,
 };

@@ -2,6 +2,9 @@
 import { DAY_MS } from '../base/units.ts';
 import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
 
+/** The minimum of NIST SP 800-63B. A new cluster starts with it, and the users' own page accepts no less. */
+export const ADVISED_PASSWORD_LENGTH = 8;
+
 export const accountPolicySettings = {
   minPasswordLength: {
     name: 'MinPasswordLength',
@@ -9,7 +12,8 @@ export const accountPolicySettings = {
     byDefault: 1,
     least: 1,
     most: 64,
-    description: 'The minimum number of characters in a new password. Existing passwords keep working.',
+    description:
+      'The minimum number of characters in a new password: 8 in a new cluster. Existing passwords keep working.',
   },
   quotaNotifications: {
     name: 'QuotaNotificationSchedule',

@@ -1,4 +1,5 @@
 /** The settings of the self-service page (Set-SelfServiceSettings). They are stored in the register. */
+import { neededLevel } from '../base/format-levels.ts';
 import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
 
 export const selfServiceSettings = {
@@ -19,6 +20,13 @@ export const selfServiceSettings = {
     kind: 'truth',
     byDefault: false,
     description: "true: the page's port also serves CalDAV and CardDAV. It needs -Enabled:true.",
+  },
+  usesPort443: {
+    name: 'UsePort443',
+    kind: 'truth',
+    byDefault: false,
+    level: neededLevel.usersOnPort443,
+    description: 'true: users have ports 443 and 444, and the console and its API 8443. false: the console has 443.',
   },
   passwordUrl: {
     name: 'ChangePasswordUrl',

@@ -13,7 +13,7 @@ import { RemoteLoad } from './remote-load.ts';
 /** The only setting that allows for the guest's speed. With 30 s it often loses its lease right after an activation. */
 const TAKEOVER_MS = 60_000;
 const SERVER = '192.0.2.20';
-const BEN = { address: 'ben@example.org', password: 'secret2' };
+const BEN = { address: 'ben@example.org', password: 'secret-02' };
 /** Every command costs the guest seconds of its processor. */
 const POLL_MS = 8_000;
 

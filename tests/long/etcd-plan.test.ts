@@ -21,7 +21,7 @@ import { appendNumbers, numbersIn } from '../support/numbered-mail.ts';
 import { runHoldfast } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 
-const ANNA = { address: 'anna@example.org', password: 'secret1' };
+const ANNA = { address: 'anna@example.org', password: 'secret-01' };
 
 async function refused(words: readonly string[], message: RegExp, leavesNo: string): Promise<void> {
   const { code, stderr } = await runHoldfast(words);

@@ -38,12 +38,13 @@ function machinesIn(t: TestContext) {
 test('setup: all that is in the way is said at once, and nothing is changed', { skip: skipWithoutLab() }, async (t) => {
   const newMachine = machinesIn(t);
   const [other, machine] = [newMachine(), newMachine()];
-  const listen = 'for (const port of [25, 443]) net.createServer().listen(port, () => console.log(port));';
-  await other.daemon.start([process.execPath, '--eval', listen], /443/);
+  const listen = 'for (const port of [25, 443, 8443]) net.createServer().listen(port, () => console.log(port));';
+  await other.daemon.start([process.execPath, '--eval', listen], /8443/);
   const said = await machine.run(`${SETUP} --private-address 10.10.10.1`);
   for (const part of [
     'port 25 is in use',
     'port 443 is in use',
+    'port 8443 is in use',
     'not have the address 10.10.10.1',
     'Nothing was changed',
   ])

@@ -27,7 +27,7 @@ export interface Attempt {
 
 type Result = Pick<Attempt, 'outcome' | 'messages'>;
 
-export const ANNA = { address: 'anna@example.org', password: 'secret1' };
+export const ANNA = { address: 'anna@example.org', password: 'secret-01' };
 /** Longer than any time without service that may be. */
 const RESPONSE_TIMEOUT_MS = 10_000;
 const NEXT_AFTER_MS = 100;

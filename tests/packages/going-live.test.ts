@@ -117,7 +117,9 @@ async function askWebNames(world: OutsideWorld): Promise<void> {
   assert.match(policy, /^version: STSv1\r\nmode: \w+\r\nmx: mail\.example\.org\r\nmax_age: \d+\r\n$/);
   const settings = await world.curl(['https://autoconfig.example.org/mail/config-v1.1.xml']);
   assert.match(settings, /<hostname>mail\.example\.org<\/hostname>\s*<port>993</);
-  assert.match(await world.curl(['-H', 'Accept: text/html', 'https://mail.example.org/']), /<title>/);
+  const page = (port: string) => world.curl(['-H', 'Accept: text/html', `https://mail.example.org${port}/`]);
+  for (const port of ['', ':444']) assert.doesNotMatch(await page(port), /id="console"|^\{/);
+  assert.match(await page(':8443'), /id="console" data-users-url="https:\/\/mail\.example\.org"/);
 }
 
 /** A stranger writes to Anna, and she replies. Returns the host from which the reply came. */

@@ -25,7 +25,7 @@ import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
 
 const PAGE = 'docs/failures/site-lost.md';
-const ANNA = { address: 'anna@example.org', password: 'secret1' };
+const ANNA = { address: 'anna@example.org', password: 'secret-01' };
 const BYTES = 2_000;
 
 const page = readFileSync(PAGE, 'utf8');

@@ -7,7 +7,7 @@ import type { PlannedCluster } from './planned-cluster.ts';
 import { SmtpClient } from './smtp-client.ts';
 import { waitFor } from './wait.ts';
 
-export const ANNA = { address: 'anna@example.org', password: 'secret1' };
+export const ANNA = { address: 'anna@example.org', password: 'secret-01' };
 export const FLOATING = '127.0.0.10';
 export const GROUP = 'First Storage Group';
 export const FORCE = ['Start-ClusterNode', '-ForceQuorum'];

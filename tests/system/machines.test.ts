@@ -35,7 +35,7 @@ import { waitFor } from '../support/wait.ts';
 const LAST_LINES = 25;
 const [FIRST, SECOND, THIRD, WITNESS] = ['mbx01-node1', 'mbx01-node2', 'mbx01-node3', 'witness1'] as const;
 const REAPER = fileURLToPath(new URL('../support/reaper.ts', import.meta.url));
-const ANNA = { address: 'anna@example.org', password: 'secret1' };
+const ANNA = { address: 'anna@example.org', password: 'secret-01' };
 const GROUP = 'mbx01\\First Storage Group';
 /** The machine has all of 127/8. */
 const PUBLIC = { [FIRST]: '127.0.6.1', [SECOND]: '127.0.6.2', [THIRD]: '127.0.6.3', [WITNESS]: '127.0.6.9' } as const;

@@ -1,5 +1,6 @@
 /** What the cluster offers under its public name. DNS records, certificates and the web pages all follow from this. */
 import { createHash } from 'node:crypto';
+import { isIPv6 } from 'node:net';
 import type { InternetSettings } from '../../settings/internet-settings.ts';
 import { type SwitchedPorts, wellKnownSwitchedPorts } from '../../settings/switched-protocols.ts';
 
@@ -21,7 +22,13 @@ const wellKnownPorts = { smtp: 25, submission: 587, submissions: 465, imap: 143,
 export function publicPorts({ publicAddresses }: InternetSettings, own: PublicPorts): PublicPorts {
   if (publicAddresses.length === 0) return own;
   const switched = Object.entries(wellKnownSwitchedPorts).filter(([name]) => name in own);
-  return { ...wellKnownPorts, ...Object.fromEntries(switched) };
+  const isOn443 = own.selfService !== undefined && own.selfService === own.apiTls;
+  return { ...wellKnownPorts, ...Object.fromEntries(switched), ...(isOn443 && { selfService: wellKnownPorts.apiTls }) };
+}
+
+/** Omits port 443. `host` is a name or an address, with or without brackets. */
+export function httpsOrigin(host: string, port: number | undefined): string {
+  return `https://${isIPv6(host) ? `[${host}]` : host}${port === undefined || port === wellKnownPorts.apiTls ? '' : `:${port}`}`;
 }
 
 /** The first labels of the names that each domain has for HTTPS. */

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultInternetSettings } from '../../settings/internet-settings.ts';
-import { withOpenPorts } from '../../settings/switched-protocols.ts';
+import { consolePortOf, withOpenPorts } from '../../settings/switched-protocols.ts';
 import type { HostCondition } from '../context.ts';
-import { publicPorts } from '../internet/public-services.ts';
+import { type PublicPorts, publicPorts } from '../internet/public-services.ts';
 import { isServingMail } from '../monitoring/host-checks.ts';
 import { execute } from '../registry.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
@@ -39,6 +39,31 @@ test('switched ports: follow the IMAP port unless the file names them, and are p
   assert.deepEqual([behindNat.pop3, behindNat.pop3s, behindNat.sieve], [110, 995, undefined]);
 });
 
+test('web ports: with UsePort443: users are told 443, also behind NAT, and the console has a valid port of its own', () => {
+  const on = { selfService: { isEnabled: true, usesPort443: true } };
+  const at = (base: number) => ({
+    smtp: 25,
+    submission: 587,
+    imap: base + 143,
+    imaps: 993,
+    api: 80,
+    apiTls: base + 443,
+  });
+  const told = (own: PublicPorts & { console?: number }) => [
+    withOpenPorts(own, on).selfService,
+    consolePortOf(own, on),
+  ];
+  assert.deepEqual(told(at(0)), [443, 8_443]);
+  assert.deepEqual(told(at(62_000)), [62_443, 62_445]);
+  assert.deepEqual(told({ ...at(0), console: 9_000 }), [443, 9_000]);
+  assert.deepEqual(told({ ...at(0), selfService: 443, apiTls: 8_443 }), [443, 8_443], 'swapped in the file already');
+  const { apiTls: _apiTls, ...withoutTls } = at(0);
+  assert.deepEqual(told(withoutTls), [444, undefined]);
+  const nat = { ...defaultInternetSettings, publicAddresses: ['198.51.100.7'] };
+  assert.equal(publicPorts(nat, withOpenPorts(at(2_000), on)).selfService, 443);
+  assert.equal(publicPorts(nat, withOpenPorts(at(2_000), { selfService: { isEnabled: true } })).selfService, 444);
+});
+
 test('self-service settings: the link for passwords is one of the web, or none', async () => {
   const cluster = new FakeCluster();
   const set = (ChangePasswordUrl: string) => run(cluster, 'Set-SelfServiceSettings', { ChangePasswordUrl });
@@ -50,6 +75,7 @@ test('self-service settings: the link for passwords is one of the web, or none',
     Enabled: false,
     JmapEnabled: false,
     DavEnabled: false,
+    UsePort443: false,
     ChangePasswordUrl: 'https://id.example.test/password?next=1',
     RequirePasswordConfirmation: false,
   });

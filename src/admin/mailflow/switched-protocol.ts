@@ -1,7 +1,8 @@
 /** What the commands for POP3, ManageSieve and the self-service page have in common. */
 import { setSwitched, withoutWebSessions } from '../../cluster/register/configuration/configuration-changes.ts';
-import { selfServiceSettings } from '../../settings/self-service-settings.ts';
+import { type SelfServiceSettings, selfServiceSettings } from '../../settings/self-service-settings.ts';
 import {
+  consolePortOf,
   protocolLabels,
   type SwitchedProtocol,
   type SwitchedProtocols,
@@ -29,6 +30,8 @@ export async function changeSwitched(context: AdminContext, protocol: SwitchedPr
   if (Object.keys(given).length === 0) throw nothingGiven(cannot, `See Get-Help ${commands[protocol]}`);
   const allowed = allowedSettings(await context.register(), declared, given, cannot);
   const settings = allowed as NonNullable<SwitchedProtocols[SwitchedProtocol]>;
+  // Before the change, which ends the connection of a caller on the console's old port.
+  if ('usesPort443' in settings) announceConsolePort(context, await context.register(), settings);
   await context.changeRegister((document) => {
     const closesPage = protocol === 'selfService' && settings.isEnabled === false;
     return setSwitched(closesPage ? withoutWebSessions(document) : document, protocol, settings);
@@ -45,4 +48,17 @@ export async function changeSwitched(context: AdminContext, protocol: SwitchedPr
     const faults = frontEnds.flatMap(({ portFaults = [] }) => portFaults).filter((fault) => fault.startsWith(label));
     for (const fault of faults) context.reportProgress(`Warning: ${host} cannot open ${fault}`);
   }
+}
+
+function announceConsolePort(
+  context: AdminContext,
+  before: SwitchedProtocols,
+  selfService: Partial<SelfServiceSettings>,
+) {
+  const [from, to] = [before, { selfService }].map((on) => consolePortOf(context.internet.ports, on));
+  if (to === undefined)
+    context.reportProgress('Warning: a host without clients.apiTls in holdfast.yaml opens neither port 443 nor 8443');
+  if (from === to) return;
+  context.reportProgress(`The console and its API move from port ${from} to ${to}. Update scripts and Prometheus`);
+  context.reportProgress("Get-DnsRecord has the new SRV records. An OpenID provider needs the page's new URL");
 }

@@ -1,6 +1,5 @@
 /** Publishes a calendar in the name of its owner, like the commands for shares. */
 import { randomBytes } from 'node:crypto';
-import { isIPv6 } from 'node:net';
 import { Problem } from '../../base/problem.ts';
 import { davMethods } from '../../dav/protocol.ts';
 import { publishedPath, SECRET_BYTES } from '../../dav/publishing/published-path.ts';
@@ -9,7 +8,7 @@ import { PUBLISHED_DETAILS, type Publication } from '../../settings/mailbox-sett
 import { withOpenPorts } from '../../settings/switched-protocols.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { publicPorts } from '../internet/public-services.ts';
+import { httpsOrigin, publicPorts } from '../internet/public-services.ts';
 import { isoTime } from '../objects.ts';
 import { name } from '../parameters/schemas.ts';
 import { unconfined } from '../policy-storage/unconfined.ts';
@@ -81,7 +80,7 @@ function publicationOf(context: AdminContext, { storageGroup, target }: FoundCol
 async function publicOrigin(context: AdminContext): Promise<string> {
   const document = await unconfined(context).register();
   const settings = { ...defaultInternetSettings, ...document.internet };
-  const ports = withOpenPorts(context.internet.ports, { selfService: { isEnabled: true } });
+  const ports = withOpenPorts(context.internet.ports, { selfService: { ...document.selfService, isEnabled: true } });
   const host = settings.fqdn || context.configuration.hosts.find(({ roles }) => roles.includes('access'))?.address;
   if (!document.selfService?.isEnabled)
     context.reportProgress('Warning: the URL works only after Set-SelfServiceSettings -Enabled:true');
@@ -89,7 +88,7 @@ async function publicOrigin(context: AdminContext): Promise<string> {
     context.reportProgress(
       "Warning: the URL has one host's address, until Set-InternetConfig -Fqdn sets a public name",
     );
-  return `https://${host && isIPv6(host) ? `[${host}]` : host}:${publicPorts(settings, ports).selfService}`;
+  return httpsOrigin(host ?? '', publicPorts(settings, ports).selfService);
 }
 
 function rowOf({ identity }: FoundCollection, publication: Publication | null): Row {

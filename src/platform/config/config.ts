@@ -115,8 +115,10 @@ const clientPortsSchema = fields({
   selfService: v.exactOptional(port),
   /** The HTTP interface without TLS. */
   api: port,
-  /** The HTTP interface with TLS. Disabled if absent. */
+  /** The HTTP interface with TLS, or the users' pages after `Set-SelfServiceSettings -UsePort443`. Disabled if absent. */
   apiTls: v.exactOptional(port),
+  /** The HTTP interface with TLS while the users have `apiTls`. If absent, it is derived from `imap`. */
+  console: v.exactOptional(port),
 });
 
 const mailAddress = v.pipe(v.string(), v.regex(/^[^\s@<>]+@[^\s@<>]+$/, 'a mail address is expected'));

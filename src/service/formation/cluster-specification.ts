@@ -67,6 +67,10 @@ export interface ClusterSpecification {
   readonly manageSieve?: boolean;
   /** Whether self-service is enabled from the start (Set-SelfServiceSettings). Defaults to true. */
   readonly selfService?: boolean;
+  /** As in Set-SelfServiceSettings -UsePort443. Defaults to false. */
+  readonly usesPort443?: boolean;
+  /** For a demo: passwords have no minimum length. */
+  readonly allowsShortPasswords?: boolean;
   /** Allows the HTTP interface without TLS on addresses other than loopback. Defaults to false. */
   readonly allowPlaintextApi?: boolean;
   /**

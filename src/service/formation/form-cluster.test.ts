@@ -31,7 +31,7 @@ import { demoSpecification } from '../../tools/demo/specification.ts';
 import { AdminClient, findCluster } from '../../tools/shell/admin-client.ts';
 import { explainSystemError } from '../../tools/shell/error-line.ts';
 import type { ClusterSpecification } from './cluster-specification.ts';
-import { forgetCluster, formClusterIn, inspectFolder, networkFindings } from './form-cluster.ts';
+import { forgetCluster, formClusterIn, foundingOf, inspectFolder, networkFindings } from './form-cluster.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-form-'));
 after(() => rmSync(root, { recursive: true }));
@@ -146,6 +146,17 @@ test('form: ManageSieve and the self-service page are on and POP3 is off, unless
     undefined,
     undefined,
   ]);
+});
+
+test('form: passwords need 8 characters, except in a demo; only setup gives users port 443', () => {
+  const defaults = (name: string, wishes: Partial<ClusterSpecification>) => {
+    const { allowsShortPasswords: _short, ...planned } = specification;
+    const { accountPolicy, selfService } = foundingOf(join(root, name), { ...planned, ...wishes }).document;
+    return [accountPolicy?.minPasswordLength, selfService?.usesPort443];
+  };
+  assert.deepEqual(defaults('plan', {}), [8, undefined]);
+  assert.deepEqual(defaults('demo', specification), [undefined, undefined]);
+  assert.deepEqual(defaults('setup', { usesPort443: true }), [8, true]);
 });
 
 test('form: a quorum disk: it alone decides, for two hosts that write it at once', async () => {

@@ -52,6 +52,7 @@ import { writeTakeoverNote } from '../../platform/config/takeover-note.ts';
 import { FOLDER_LOCK_NAME } from '../../platform/disk/folder-lock.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
 import { machineClock } from '../../platform/process/machine.ts';
+import { ADVISED_PASSWORD_LENGTH } from '../../settings/account-policy.ts';
 import { type ClusterSpecification, configurationsOf, firstCopies } from './cluster-specification.ts';
 import { makeRegister } from './first-register.ts';
 
@@ -199,6 +200,7 @@ async function fill(folder: string, founding: Founding): Promise<void> {
       writeKeyRing(hostFiles.secretsKey(dataFolder), { current: secretsKey, others: [] });
     writeTakeoverNote(dataFolder, document.takeoverMs);
     writeLevelNote(dataFolder, formatLevelOf(document));
+    if (document.selfService?.usesPort443) writePort443Note(dataFolder);
     keys.set(config.host, keyIn(dataFolder));
   }
   for (const config of configurations) writeConfiguration(folder, withKeys(config, keys));
@@ -315,6 +317,11 @@ function writeConfigurationIn(dataFolder: string, config: HostConfig): void {
 }
 
 /** The key of the certificate that was issued for the host. */
+/** Keeps the console off port 443 until the host has read the register. */
+export function writePort443Note(dataFolder: string): void {
+  replaceFile(hostFiles.selfService(dataFolder), JSON.stringify({ usesPort443: true }));
+}
+
 function keyIn(dataFolder: string): string {
   const { certificate } = readIdentity(resolve(dataFolder, identityFolders.host));
   return keyOfCertificate(new X509Certificate(certificate));
@@ -322,7 +329,7 @@ function keyIn(dataFolder: string): string {
 
 function firstDocument(specification: ClusterSpecification, clusterId: string): RegisterDocument {
   const formed = present(formCluster(clusterId)(undefined), 'There is no document yet');
-  const { hosts, server, mode, storageGroups, postmaster, sharedStorage } = specification;
+  const { hosts, server, mode, storageGroups, postmaster, sharedStorage, usesPort443 } = specification;
   const { addresses = [], addressCommand: command, spreadAddresses: isSpread = true, takeoverMs } = specification;
   const copies = firstCopies(specification);
   const machines = hosts.filter((host) => host.roles.includes('mailbox') && host.standby === undefined);
@@ -346,10 +353,13 @@ function firstDocument(specification: ClusterSpecification, clusterId: string): 
     (current) => (addresses.length === 0 ? undefined : setAddresses(current, server, { addresses, command, isSpread })),
   ]);
   const settings = {
-    accountPolicy: { allowsPublishing: true },
+    accountPolicy: {
+      allowsPublishing: true,
+      ...(!specification.allowsShortPasswords && { minPasswordLength: ADVISED_PASSWORD_LENGTH }),
+    },
     ...(specification.manageSieve !== false && { manageSieve: { isEnabled: true } }),
     ...(specification.selfService !== false && {
-      selfService: { isEnabled: true, isJmapEnabled: true, isDavEnabled: true },
+      selfService: { isEnabled: true, isJmapEnabled: true, isDavEnabled: true, ...(usesPort443 && { usesPort443 }) },
     }),
     ...(specification.pop3 === true && { pop: { isEnabled: true } }),
   };

@@ -30,6 +30,7 @@ import { type HostConfig, hostNameSchema, parseConfig, rolesSchema } from '../..
 import { textWithoutHost } from '../../platform/config/config-edit.ts';
 import { hostEntry } from '../../platform/config/config-lookups.ts';
 import { portsOf } from '../../platform/network/channels/endpoints.ts';
+import { furtherWebPorts } from '../../settings/switched-protocols.ts';
 import type { CommandSource } from '../command-source.ts';
 import { type NewNode, nodeConfiguration } from '../formation/make-node.ts';
 import { withEtcd } from '../formation/reach-etcd.ts';
@@ -181,7 +182,8 @@ export class JoinListener {
       ...place,
       clusterPort: hostEntry(config, place.name).clusterPort,
       kind,
-      ports: portsOf(config),
+      ports: [...portsOf(config), ...furtherWebPorts(config.clients, document)],
+      usesPort443: document.selfService?.usesPort443,
       movesAddress,
       etcd,
       takeoverMs: document.takeoverMs,

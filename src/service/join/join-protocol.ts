@@ -75,6 +75,7 @@ export const planSchema = v.object({
   etcd: v.optional(etcdSchema),
   /** If absent, the default applies. */
   takeoverMs: v.optional(v.number()),
+  usesPort443: v.optional(v.boolean()),
 });
 
 export type JoinPlan = v.InferOutput<typeof planSchema>;

@@ -23,7 +23,7 @@ import {
   networkFindings,
   writeConfiguration,
 } from '../../service/formation/form-cluster.ts';
-import { type SwitchedProtocols, withOpenPorts } from '../../settings/switched-protocols.ts';
+import { consolePortOf, type SwitchedProtocols, withOpenPorts } from '../../settings/switched-protocols.ts';
 import { AdminClient, findCluster } from '../shell/admin-client.ts';
 import { explainSystemError } from '../shell/error-line.ts';
 import { addHost } from './add-host.ts';
@@ -323,7 +323,9 @@ async function bringUp(
     waitUntilReady({ client, ports: clientPortsAt(ports), check: () => hosts.checkStart(), report });
   // The nodes' own front ends open a moment later. Only a running cluster can say which optional ports are open.
   await waitFor(withOpenPorts(clientsOf(configurations), {}));
-  const clients = withOpenPorts(clientsOf(configurations), await switchedOn(client));
+  const [own, on] = [clientsOf(configurations), await switchedOn(client)];
+  const apiTls = consolePortOf(own, on);
+  const clients = { ...withOpenPorts(own, on), ...(apiTls !== undefined && { apiTls }) };
   const remarks = await waitFor(clients);
   const users = await makeUsers(client, options.users);
   if (options.topology === 'lcr') await makeLocalCopy(client, folder);
@@ -378,7 +380,7 @@ function clientsOf(configurations: readonly HostConfig[]): ClientPorts {
 async function switchedOn(client: AdminClient): Promise<SwitchedProtocols> {
   const setting = async (command: string) => {
     const { rows } = await client.run({ command, parameters: {} });
-    return { isEnabled: rows[0]?.['Enabled'] === true };
+    return { isEnabled: rows[0]?.['Enabled'] === true, usesPort443: rows[0]?.['UsePort443'] === true };
   };
   return {
     pop: await setting('Get-PopSettings'),

@@ -52,6 +52,7 @@ export function demoSpecification(basePort: number, shape: DemoShape): ClusterSp
     postmaster: userAddress(1),
     ...(shape.hasNodeFrontEnds === true ? { addresses: [SERVER_ADDRESS] } : {}),
     allowPlaintextLogin: true,
+    allowsShortPasswords: true,
     pop3: true,
     witness,
     ...(witness === 'etcd' && { etcd: demoEtcdSettings(etcdPortFrom(basePort)) }),

@@ -20,6 +20,7 @@ import { removeFolder } from '../../platform/disk/folders.ts';
 import { cardAddresses } from '../../platform/network/network-cards.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { setTimeoutScale } from '../../platform/process/timeout-scale.ts';
+import { writePort443Note } from '../../service/formation/form-cluster.ts';
 import { holdsState } from '../../service/host-config/host-list.ts';
 import {
   type AddedHost,
@@ -183,6 +184,7 @@ async function makeFolderOfHost(joining: Joining): Promise<boolean> {
   try {
     const host = await certified(joining, plan);
     writeTakeoverNote(dataFolder, plan.takeoverMs);
+    if (plan.usesPort443) writePort443Note(dataFolder);
     await fillJoinFolder(dataFolder, joining.keys, host);
   } catch (error) {
     if (isProblem(error) && !error.temporary) forgetKeys(dataFolder);

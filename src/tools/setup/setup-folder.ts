@@ -55,6 +55,7 @@ export function specificationOf(answers: SetupAnswers): ClusterSpecification {
     acceptedDomains: [domain],
     postmaster: admin,
     allowPlaintextLogin: false,
+    usesPort443: true,
     witness: 'none',
     hosts: [{ name: host, roles: ['mailbox', 'hub', 'access'], address }],
     ...(answers.takeoverMs !== undefined && { takeoverMs: answers.takeoverMs }),

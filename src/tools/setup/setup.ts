@@ -5,7 +5,9 @@
 
 import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
+import { httpsOrigin } from '../../admin/internet/public-services.ts';
 import { administratorPassword } from '../../admin/security/administrator-parameters.ts';
+import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import { SECOND_MS } from '../../base/units.ts';
 import { timeoutScale } from '../../cluster/timing.ts';
@@ -18,6 +20,8 @@ import { addressError } from '../../platform/network/floating-addresses/address-
 import { setTimeoutScale } from '../../platform/process/timeout-scale.ts';
 import { configurationsOf } from '../../service/formation/cluster-specification.ts';
 import { networkFindings } from '../../service/formation/form-cluster.ts';
+import { ADVISED_PASSWORD_LENGTH, passwordLength } from '../../settings/account-policy.ts';
+import { consolePortOf, furtherWebPorts, withOpenPorts } from '../../settings/switched-protocols.ts';
 import { explainSystemError } from '../shell/error-line.ts';
 import { readSecrets } from '../shell/secret-input.ts';
 import { parseArguments, usageError, type Values } from './arguments.ts';
@@ -76,7 +80,10 @@ export async function runSetup(words: readonly string[], print: Print): Promise<
     if (isFormed && wanted.takeoverMs !== undefined) await setTakeoverTime(cluster, wanted.takeoverMs);
     const isOnline = (rows: readonly Record<string, unknown>[]) => rows.every((row) => row['State'] === 'Online');
     await cluster.until('Get-ClusteredMailboxServerStatus', isOnline, 'the mail server is not Online');
-    if (answers !== undefined && passwords !== undefined) await configure(cluster, answers, passwords, print);
+    if (answers !== undefined && passwords !== undefined) {
+      await configure(cluster, answers, passwords);
+      for (const line of await whereItServes(cluster, answers, dataFolder)) print(line);
+    }
     endSetup(dataFolder);
     for (const line of await nextSteps(cluster, dataFolder)) print(line);
   };
@@ -116,7 +123,8 @@ async function newAnswers(dataFolder: string, values: Values, print: Print): Pro
   const addresses = floatingAddressesOf(answers);
   const strangers = foreignFilesIn(dataFolder).slice(0, 3).join(', ');
   const cluster = configs.flatMap((config) => config.hosts.map(({ clusterPort }) => clusterPort));
-  const needs = { dataFolder, address, ports: [...cluster, ...configs.flatMap(portsOf)], movesAddress: false };
+  const web = configs.flatMap(({ clients }) => furtherWebPorts(clients, { selfService: { usesPort443: true } }));
+  const needs = { dataFolder, address, ports: [...cluster, ...configs.flatMap(portsOf), ...web], movesAddress: false };
   const obstacles = [
     strangers && `${dataFolder} is not empty (${strangers}). Give another folder with --data`,
     ...(await obstaclesTo(needs)),
@@ -151,13 +159,16 @@ async function readPasswords(): Promise<Passwords> {
     process.stderr.write(text),
   );
   const fault = administratorPassword.safeParse(administrator).error?.issues[0]?.message;
-  if (fault === undefined) return { administrator, mailbox };
-  throw new Problem('PasswordUnfit', `Cannot use the password for the console: ${fault}. Run setup again.`);
+  const unfit = (state: string) => new Problem('PasswordUnfit', `Cannot use the password ${state}. Run setup again.`);
+  if (fault !== undefined) throw unfit(`for the console: ${fault}`);
+  if (passwordLength(mailbox) < ADVISED_PASSWORD_LENGTH)
+    throw unfit(`of the mailbox: it has fewer than ${ADVISED_PASSWORD_LENGTH} characters`);
+  return { administrator, mailbox };
 }
 
-async function configure(cluster: OwnCluster, answers: SetupAnswers, passwords: Passwords, print: Print) {
-  const { domain, name, admin, address, basePort } = answers;
-  const user = admin.slice(0, admin.indexOf('@'));
+async function configure(cluster: OwnCluster, answers: SetupAnswers, passwords: Passwords): Promise<void> {
+  const { domain, name, admin } = answers;
+  const user = localPartOf(admin);
   const isNone = async (command: string): Promise<boolean> => (await cluster.run(command)).length === 0;
   const administrator = { Identity: user, Role: 'ServerAdmin', Password: passwords.administrator };
   await cluster.run(
@@ -170,10 +181,24 @@ async function configure(cluster: OwnCluster, answers: SetupAnswers, passwords: 
     await cluster.run('New-SendConnector', { Name: 'internet', AddressSpaces: ['*'] });
   if (await isNone('Get-DkimKey')) await cluster.run('New-DkimKey', { Domain: domain });
   await cluster.run('Set-InternetConfig', { Fqdn: name });
+}
+
+async function whereItServes(cluster: OwnCluster, answers: SetupAnswers, dataFolder: string): Promise<string[]> {
+  const { domain, admin, address } = answers;
+  const clients = present(loadConfig(dataFolder).clients, 'The first node serves clients');
+  // An earlier version may have begun this setup.
+  const [settings] = await cluster.run('Get-SelfServiceSettings');
+  const on = { selfService: { isEnabled: true, usesPort443: settings?.['UsePort443'] === true } };
   const [place = address, ...further] = floatingAddressesOf(answers);
-  const url = new URL(`https://${place.includes(':') ? `[${place}]` : place}:${basePort + 443}`);
-  print(`Mail for ${domain} is served at ${[place, ...further].join(' and ')}. The first mailbox is ${admin}`);
-  print(`The console is at ${url.origin}. Log in as ${user}`);
+  return [
+    `Mail for ${domain} is served at ${[place, ...further].join(' and ')}. The first mailbox is ${admin}`,
+    `The webmail is at ${httpsOrigin(place, withOpenPorts(clients, on).selfService)}. Log in as ${admin}`,
+    `The console is at ${httpsOrigin(place, consolePortOf(clients, on))}. Log in as ${localPartOf(admin)}`,
+  ];
+}
+
+function localPartOf(address: string): string {
+  return address.slice(0, address.indexOf('@'));
 }
 
 async function nextSteps(cluster: OwnCluster, dataFolder: string): Promise<readonly string[]> {

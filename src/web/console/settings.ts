@@ -153,7 +153,7 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   },
   'Set-SelfServiceSettings': {
     command: 'Get-SelfServiceSettings',
-    columns: ['Enabled', 'JmapEnabled', 'DavEnabled', 'ChangePasswordUrl', 'RequirePasswordConfirmation'],
+    columns: ['Enabled', 'JmapEnabled', 'DavEnabled', 'UsePort443', 'ChangePasswordUrl', 'RequirePasswordConfirmation'],
   },
   'Set-SendConnector': {
     command: 'Get-SendConnector',

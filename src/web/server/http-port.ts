@@ -31,9 +31,13 @@ export interface HttpPortOptions {
   readonly connections?: PortLimits;
   /** For a port that sibling processes also have. */
   readonly counts?: Counts | undefined;
+  /** For ports that serve one app, which outlives them: its owner closes it. */
+  readonly commonBounds?: BoundedServer['bounds'];
   readonly loadApp: (shared: BoundedServer) => Promise<FastifyInstance>;
   /** If absent, the port is always wanted. */
   readonly isWanted?: () => boolean;
+  /** Other uses of the same port. They are closed before this one is opened. */
+  readonly rivals?: () => readonly HttpPort[];
   /** Called with each server before it listens. */
   readonly prepare: ((server: Server) => void) | undefined;
   readonly listen?: Listen | undefined;
@@ -83,15 +87,30 @@ export class HttpPort {
   }
 
   async #listen(): Promise<void> {
-    const { place, tls, connections, counts, prepare, listen = listenAt, onChange, logger } = this.#options;
+    const {
+      place,
+      tls,
+      connections,
+      counts,
+      commonBounds,
+      rivals,
+      prepare,
+      listen = listenAt,
+      onChange,
+      logger,
+    } = this.#options;
     const { address, port } = place;
-    const listener: Listener = openServer(tls?.() ?? {}, connections, counts);
+    // The socket is released at once. Only its connections take longer to end.
+    const released = Promise.all((rivals?.() ?? []).map((rival) => rival.#shut()));
+    const listener: Listener = openServer(tls?.() ?? {}, connections, counts, commonBounds);
     const { server } = listener;
     this.#listener = listener;
     server.on('request', (request, response) => void this.#respond(listener, request, response));
     prepare?.(server);
     try {
       await listen(server, place);
+      // It may have been shut while it was being bound.
+      if (this.#listener !== listener) server.close();
       this.#fault = undefined;
       onChange?.();
     } catch (error) {
@@ -103,6 +122,7 @@ export class HttpPort {
       );
       if (this.#listener === listener) this.#listener = undefined;
     }
+    await released;
   }
 
   async #respond(listener: Listener, request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -143,6 +163,7 @@ export class HttpPort {
     const closed = new Promise((resolve) => listener.server.close(resolve));
     listener.server.closeAllConnections();
     // A failure to load was logged with its request.
-    await Promise.allSettled([closed, listener.app?.then((app) => app.close())]);
+    const ownApp = this.#options.commonBounds === undefined ? listener.app : undefined;
+    await Promise.allSettled([closed, ownApp?.then((app) => app.close())]);
   }
 }

@@ -40,8 +40,8 @@ export function openServer(
   { certificate, certificateFor }: TlsOptions,
   connections: PortLimits = adminLimits.httpConnections,
   counts = new Counts(),
+  bounds = new ConnectionBounds(connections, counts),
 ): BoundedServer {
-  const bounds = new ConnectionBounds(connections, counts);
   const { httpSilenceMs, httpRequestTimeoutMs } = adminLimits;
   const timeouts = {
     headersTimeout: httpSilenceMs,

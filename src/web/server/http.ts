@@ -11,7 +11,7 @@
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import type { CatalogForm } from '../../admin/host-methods.ts';
 import { notForDomains } from '../../admin/hosting/domain-view.ts';
-import { publicPorts } from '../../admin/internet/public-services.ts';
+import { httpsOrigin, publicPorts } from '../../admin/internet/public-services.ts';
 import { adminLimits } from '../../admin/limits.ts';
 import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import type { History } from '../../admin/monitoring/history.ts';
@@ -21,6 +21,7 @@ import { isApiToken } from '../../admin/security/api-token.ts';
 import { AssertionError, present } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { isLoopback, parsePeerAddress } from '../../base/wire/ip-address.ts';
 import type { CommandSummary } from './command-catalog.ts';
 import { sendWithProgress, wantsProgress } from './command-responses.ts';
 import type { ConnectionBounds } from './connection-bounds.ts';
@@ -115,16 +116,15 @@ export function createAdminApi(options: AdminApiOptions): FastifyInstance {
   return app;
 }
 
-/** The app for port 80 outside loopback. It serves the public routes and redirects everything else to HTTPS. */
+/** Serves the public routes. Port 80 redirects everything else to HTTPS. Port 443 has this app while it has no page. */
 export function createPublicApi(
   options: Pick<AdminApiOptions, 'logger' | 'shared'> & { site: PublicSite },
 ): FastifyInstance {
   const { app } = openApp(options);
-  app.setNotFoundHandler((_request, reply) => {
+  app.setNotFoundHandler((request, reply) => {
+    if (request.protocol === 'https') throw pageIsOff();
     const settings = options.site.settings();
-    return reply.redirect(
-      new URL(`https://${settings.fqdn}:${publicPorts(settings, options.site.ports).apiTls ?? ''}`).href,
-    );
+    return reply.redirect(`${httpsOrigin(settings.fqdn, publicPorts(settings, options.site.ports).apiTls)}/`);
   });
   return app;
 }
@@ -166,7 +166,8 @@ function addRoutes(
 ): void {
   app.get('/', async (request, reply) => {
     reply.header('vary', 'accept');
-    if (options.console !== undefined && wantsPage(request.headers.accept)) return sendPage(reply, consolePage);
+    if (options.console !== undefined && wantsPage(request.headers.accept))
+      return sendPage(reply, { ...consolePage, usersUrl: usersOrigin(options.site, request) });
     return reply.type('text/plain; charset=utf-8').send(WELCOME);
   });
   addConsoleRoutes(app, {
@@ -178,7 +179,11 @@ function addRoutes(
   });
   if (options.administrators !== undefined)
     addSessionRoutes(app, options.administrators, { callerOf, shownBy: bearerTokenOf });
-  app.get('/account', async (request, reply) => reply.redirect(selfServiceUrl(options.site, request)));
+  app.get('/account', async (request, reply) => {
+    const origin = usersOrigin(options.site, request);
+    if (origin === undefined) throw pageIsOff();
+    return reply.redirect(`${origin}/account`);
+  });
   app.get('/health', async () => ({ status: 'ok' }));
   app.get('/metrics', async (_request, reply) => reply.type(METRICS_TYPE).send(metricsPage(await options.picture())));
   addCommandRoutes(app, options, callerOf);
@@ -218,11 +223,18 @@ function addCommandRoutes(
   });
 }
 
-/** The target of /account, for users who know the server's name but not the self-service port. */
-function selfServiceUrl(site: PublicSite | undefined, { hostname }: FastifyRequest): string {
+/** Undefined while the users' page is off. The request's Host has been checked. */
+function usersOrigin(site: PublicSite | undefined, { hostname, socket }: FastifyRequest): string | undefined {
   const port = site && publicPorts(site.settings(), site.ports).selfService;
-  if (port !== undefined) return `https://${hostname}:${port}/account`;
-  throw new Problem('NotFound', 'Cannot show the self-service page: it is turned off. Ask an administrator.');
+  if (site === undefined || port === undefined) return undefined;
+  // An SSH tunnel leads only to the console's port.
+  const local = parsePeerAddress(socket.localAddress ?? '');
+  const isTunnel = hostname === 'localhost' && local !== undefined && !isLoopback(local);
+  return httpsOrigin((isTunnel && site.settings().fqdn) || hostname, port);
+}
+
+function pageIsOff(): Problem {
+  return new Problem('NotFound', 'Cannot show the self-service page: it is turned off. Ask an administrator.');
 }
 
 const WELCOME = `Holdfast: administration over HTTP.

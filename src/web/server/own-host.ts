@@ -8,6 +8,8 @@ import { Problem } from '../../base/problem.ts';
 export interface OwnHost {
   readonly scheme: 'http' | 'https';
   readonly port: number;
+  /** A second port with the same app. */
+  readonly otherPort?: number | undefined;
   /** A name or an address, in lower case and without brackets. */
   readonly isOurs: (name: string) => boolean;
   /** The public name is accepted with any port, because NAT and load balancers may offer another one. */
@@ -31,9 +33,9 @@ export function foreignRequest(
   return new Problem('OriginRefused', 'Cannot answer: the request comes from a page of another origin');
 }
 
-function isOwn(url: URL, { port, isOurs, publicName }: OwnHost): boolean {
+function isOwn(url: URL, { port, otherPort, isOurs, publicName }: OwnHost): boolean {
   const name = nameOf(url);
-  return (name !== '' && name === publicName?.()) || (portOf(url) === port && isOurs(name));
+  return (name !== '' && name === publicName?.()) || ([port, otherPort].includes(portOf(url)) && isOurs(name));
 }
 
 /** Accepts http and https, because a proxy in front of us may terminate TLS. */

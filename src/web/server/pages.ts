@@ -13,7 +13,7 @@ export interface PageFiles {
   readonly style: string;
 }
 
-/** All values are our own, and are not escaped. */
+/** All values are our own or checked, and are not escaped. */
 export interface Page {
   /** The base name of its files, and the id of the element that it fills. */
   readonly name: string;
@@ -21,6 +21,8 @@ export interface Page {
   readonly withoutScript: string;
   /** Other base names under which its files are served. */
   readonly aliases?: readonly string[];
+  /** The URL of the users' page, for the console's link to it. */
+  readonly usersUrl?: string | undefined;
   /** The directives that differ from the default policy. */
   readonly policy?: Policy;
 }
@@ -48,7 +50,7 @@ function printPolicy(policy: Policy): string {
     .join('; ');
 }
 
-export function sendPage(reply: FastifyReply, { name, title, withoutScript, policy }: Page): FastifyReply {
+export function sendPage(reply: FastifyReply, { name, title, withoutScript, policy, usersUrl }: Page): FastifyReply {
   return reply
     .header('content-security-policy', printPolicy({ ...PAGE_POLICY, ...policy }))
     .header('x-dns-prefetch-control', 'off')
@@ -67,7 +69,7 @@ export function sendPage(reply: FastifyReply, { name, title, withoutScript, poli
 <script type="module" src="/${name}.js"></script>
 </head>
 <body>
-<div id="${name}"></div>
+<div id="${name}"${usersUrl === undefined ? '' : ` data-users-url="${usersUrl}"`}></div>
 <noscript>${withoutScript}</noscript>
 </body>
 </html>

@@ -66,7 +66,7 @@ export const newMailbox = declareCommand({
   table: ['Name', 'PrimarySmtpAddress', 'ServerName', 'StorageGroup'],
   examples: [
     {
-      line: "New-Mailbox anna@example.test -DisplayName 'Anna Berg' -Password secret",
+      line: "New-Mailbox anna@example.test -DisplayName 'Anna Berg' -Password correct-horse",
       what: 'Creates a mailbox that Anna can log in to immediately.',
     },
     { line: 'New-Mailbox info@example.test -Shared', what: 'Creates a mailbox that several users will read.' },

@@ -113,7 +113,7 @@ export const setMailbox = declareCommand({
       line: 'Set-Mailbox info@example.test -GrantSendOnBehalfTo anna@example.test -MessageCopyForSendOnBehalfEnabled:true',
       what: "Anna may send on behalf of info, and that mail is filed in info's Sent folder.",
     },
-    { line: 'Set-Mailbox anna@example.test -Password secret', what: "Resets Anna's password." },
+    { line: 'Set-Mailbox anna@example.test -Password correct-horse', what: "Resets Anna's password." },
   ],
   handler: async (context, { Identity: identity, ...given }, _, role) => {
     if (given.Password !== undefined && given.RemovePassword)

@@ -19,7 +19,7 @@ export const setOpenIdProvider = declareCommand({
   name: 'Set-OpenIdProvider',
   synopsis: 'Sets the OpenID Connect provider for single sign-on to the web page.',
   description:
-    "Adds a button to the users' login page. First register the page at the provider as a confidential client, with the page's URL as the redirect URI, such as https://mail.example.org:444/. A user's first login links the mailbox with that primary address to the account at the provider. The command tries the issuer, and refuses one that the provider spells otherwise. Omitted settings are unchanged.",
+    "Adds a button to the users' login page. First register the page at the provider as a confidential client, with the page's URL as the redirect URI, such as https://mail.example.org/. A user's first login links the mailbox with that primary address to the account at the provider. The command tries the issuer, and refuses one that the provider spells otherwise. Omitted settings are unchanged.",
   parameters: () =>
     z.strictObject({
       Issuer: name("The provider's issuer URL, without /.well-known/openid-configuration.").optional(),

@@ -42,11 +42,17 @@ export function forgetLogin(): void {
 /** `said`: why the login is shown again. `name`: who was logged in. */
 export function LoginPage(props: { said: string; name: string; onLogin: (login: Login) => void }) {
   const { said, name, onLogin } = props;
+  const usersUrl = document.getElementById('console')?.dataset['usersUrl'];
   return (
     <main class="login">
       <h1 class="brand">
         <Logo /> Holdfast
       </h1>
+      {usersUrl !== undefined && (
+        <p>
+          This login is for administrators. For your mail, <a href={`${usersUrl}/`}>open the webmail</a>.
+        </p>
+      )}
       <Fault text={said} />
       <ByName name={name} onLogin={onLogin} />
       <ByToken onLogin={onLogin} />

@@ -42,7 +42,7 @@ export const editProvider = (current?: Row): Task => ({
   label: current ? 'Edit' : 'Set up',
   title: current ? 'Edit single sign-on' : 'Set up single sign-on',
   intro:
-    "Register a confidential client at your OpenID Connect provider. Its redirect URI is the URL of the users' page, such as https://mail.example.org:444/.",
+    "Register a confidential client at your OpenID Connect provider. Its redirect URI is the URL of the users' page, such as https://mail.example.org/.",
   command: 'Set-OpenIdProvider',
   ...(current && { current }),
   fields: [

@@ -12,8 +12,6 @@ export const selfServiceLimits = {
   requestBytes: 512 * KIB,
   /** Senders that a user adds to a list at once. */
   pastedCharacters: 50_000,
-  /** Applies to passwords that users choose. It is the minimum of NIST SP 800-63B. */
-  leastPasswordCharacters: 8,
   /** The newest deleted messages that are listed. */
   deletedItems: 1_000,
   /** For a user without a password, a login this recent replaces the password confirmation. */

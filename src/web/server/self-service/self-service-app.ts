@@ -1,8 +1,7 @@
 /**
- * The HTTP app of the self-service page. It has its own port, so that it alone can be exposed to the Internet: it has
+ * The HTTP app of the self-service page. It has its own ports, so that it alone can be exposed to the Internet: it has
  * no administration routes, and knows neither the cluster token nor any administrator. It also serves the public
- * routes, for sites that forward port 443 to it. Each action is `POST /my/NAME` with JSON, protected against cross-site
- * requests as in http.ts.
+ * routes. Each action is `POST /my/NAME` with JSON, protected against cross-site requests as in http.ts.
  */
 
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -53,7 +52,8 @@ export interface SelfServiceOptions
   readonly logger: Logger;
 }
 
-type Place = Pick<ServerOptions, 'certificate' | 'certificateFor' | 'shared'> & Pick<OwnHost, 'port' | 'isOurs'>;
+type Place = Pick<ServerOptions, 'certificate' | 'certificateFor' | 'shared'> &
+  Pick<OwnHost, 'port' | 'otherPort' | 'isOurs'>;
 
 /** The app, not yet listening. */
 export function createSelfService(options: SelfServiceOptions, place: Place): FastifyInstance {

@@ -21,7 +21,7 @@ import { MAX_PASSWORD_BYTES } from '../../../directory/login/password-hash.ts';
 import { unreachable } from '../../../directory/sign-in/account-finder.ts';
 import { type LinkRefusal, linkedAccount, type ProviderUser } from '../../../directory/sign-in/provider-links.ts';
 import type { SessionOrigin, WebSessions } from '../../../directory/sign-in/web-sessions.ts';
-import { type AccountPolicy, passwordLength } from '../../../settings/account-policy.ts';
+import { type AccountPolicy, ADVISED_PASSWORD_LENGTH, passwordLength } from '../../../settings/account-policy.ts';
 import type { SecurityKeys } from '../security-keys.ts';
 import type { BrowserPlace, KeyChallenge } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
@@ -75,7 +75,7 @@ export class UserLogins {
 
   /** The organisation's minimum can only raise that of the page. */
   get minPasswordLength(): number {
-    return Math.max(limits.leastPasswordCharacters, this.#options.accountPolicy().minPasswordLength);
+    return Math.max(ADVISED_PASSWORD_LENGTH, this.#options.accountPolicy().minPasswordLength);
   }
 
   /** `isVerified`: the session that this one replaces had proved the second factor. */

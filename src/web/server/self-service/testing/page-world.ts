@@ -43,6 +43,7 @@ export async function pageWorld(webRequest: SelfServiceOptions['webRequest'] = (
     isEnabled: true,
     isJmapEnabled: false,
     isDavEnabled: false,
+    usesPort443: false,
     passwordUrl: 'https://id.example.test/password',
     confirmsPassword: false,
   };
@@ -72,7 +73,7 @@ export async function pageWorld(webRequest: SelfServiceOptions['webRequest'] = (
   };
   /** Another front end shares no memory with the first, except the Authenticator. */
   const newFrontEnd = () => frontEnd(options, done);
-  return { ...world, ...newFrontEnd(), newFrontEnd, site, pageSettings, anna, bo, logged, hostLogins };
+  return { ...world, ...newFrontEnd(), newFrontEnd, options, site, pageSettings, anna, bo, logged, hostLogins };
 }
 
 function frontEnd(options: SelfServiceOptions, done: <T>(work: Promise<T>) => Promise<T>) {
