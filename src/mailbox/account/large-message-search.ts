@@ -12,6 +12,8 @@ import type { SearchedMessage } from './searched-message.ts';
 /** Up to these limits, searching a message or its header takes only a few milliseconds. */
 const MAX_SMALL_BYTES = 64 * 1024;
 const MAX_FEW_KEYS = 16;
+/** With more keys, up to this number, a message must be smaller in proportion. A JMAP search has six for each word. */
+const MAX_KEYS_IN_PLACE = 64;
 
 export class LargeMessageSearch {
   readonly #account: Account;
@@ -65,7 +67,8 @@ export class LargeMessageSearch {
   }
 
   #isLittle(sizeBytes: number): boolean {
-    return sizeBytes <= MAX_SMALL_BYTES && this.#keys.length <= MAX_FEW_KEYS;
+    const keys = Math.max(MAX_FEW_KEYS, this.#keys.length);
+    return keys <= MAX_KEYS_IN_PLACE && sizeBytes * keys <= MAX_SMALL_BYTES * MAX_FEW_KEYS;
   }
 
   #inTurns({ sizeBytes, read }: Pieces): Pieces {

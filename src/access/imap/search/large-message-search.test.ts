@@ -9,7 +9,8 @@ const HEADER = 'Date: 2 Nov 2026 10:00 +0000\r\nSubject: =?utf-8?q?B=C3=A4r?=\r\
 const SMALL = `${HEADER}\r\nthe quick brown fox\r\n`;
 const LONG_BODY = SMALL + '- - -\r\n'.repeat(200_000);
 const LONG_HEADER = 'X-Filler: - - -\r\n'.repeat(5_000) + SMALL;
-const MANY_TEXTS = Array.from({ length: 75 }, (_, index) => `NOT TEXT word${index}`).join(' ');
+const texts = (length: number) => Array.from({ length }, (_, index) => `NOT TEXT word${index}`).join(' ');
+const MANY_TEXTS = texts(75);
 
 async function folderWith(messages: readonly string[], reader: SearchReader = searchHere) {
   const asked: number[] = [];
@@ -34,7 +35,10 @@ test('search in a large message: any criteria: the answer is that of a small one
 test('search in a large message: what is much work goes to the reader, once for a message; the rest does not', async () => {
   const stories = [
     [SMALL, 'BODY fox SUBJECT bar', []],
+    [SMALL, texts(60), []],
     [SMALL, MANY_TEXTS, [75]],
+    [SMALL + '- - -\r\n'.repeat(5_000), texts(16), []],
+    [SMALL + '- - -\r\n'.repeat(5_000), texts(60), [60]],
     [LONG_BODY, 'SUBJECT bar SENTON 2-Nov-2026', []],
     [LONG_BODY, 'SEEN BODY fox', []],
     [LONG_BODY, 'SUBJECT wolf BODY fox', []],
