@@ -7,6 +7,7 @@
  * lose the delivery, so the dumpster must have the message too, under an id of its own (route.ts).
  */
 
+import { mapInTurns } from '../../base/async/turns.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
@@ -16,6 +17,7 @@ import { type Delivery, deliveryLimits, REJECTED, SENDER_NOT_ACCEPTED } from '..
 import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import type { AttemptResult } from '../../mail/transit/outgoing/outgoing.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
+import { ruleLimits } from '../../mail/transport-rules/limits.ts';
 import { addressesOf } from '../delivery/dispatcher.ts';
 import type { CheckedMail, OnwardCheck } from '../delivery/onward-check.ts';
 import { deliverPart, isSuccess, type Part } from '../delivery/recipient-replies.ts';
@@ -52,6 +54,7 @@ const SKIPPED = [replies.recipient.unknown, refusalOf({ code: REJECTED, message:
 
 export class InternalForwarder {
   readonly #options: InternalForwarderOptions;
+  readonly #yieldTurn = (): Promise<void> => sleep(this.#options.clock, 0);
 
   constructor(options: InternalForwarderOptions) {
     this.#options = options;
@@ -103,7 +106,7 @@ export class InternalForwarder {
   async #underPrimaryAddresses(mail: MailToDirectoryUsers, all: readonly Located[]): Promise<readonly Located[]> {
     const { onward } = this.#options;
     if (onward === undefined || !(await onward.appliesTo(mail))) return all;
-    const found = all.map(async (each) => {
+    const found = await mapInTurns(all, ruleLimits.testsPerTurn, this.#yieldTurn, async (each) => {
       const mailboxes = await onward.underPrimaryAddresses(each.mailboxes);
       return mailboxes === undefined ? [] : [{ ...each, mailboxes }];
     });
@@ -115,10 +118,10 @@ export class InternalForwarder {
     located: readonly Located[],
     message: OutgoingBytes,
   ): Promise<CheckedMail> {
-    const { onward, clock } = this.#options;
+    const { onward } = this.#options;
     const arrival = { ...mail.arrival, trace: withMailboxNames(mail.arrival.trace, located) };
-    const { delivery, parsed } = await onwardDelivery(mail.sender, arrival, message, () => sleep(clock, 0));
-    const recipients = located.flatMap(({ address, mailboxes }) =>
+    const { delivery, parsed } = await onwardDelivery(mail.sender, arrival, message, this.#yieldTurn);
+    const named = await mapInTurns(located, ruleLimits.testsPerTurn, this.#yieldTurn, ({ address, mailboxes }) =>
       mailboxes.map((mailbox) => ({
         ...mailbox,
         // A redirect names an address, which may be an alias in another domain.
@@ -126,6 +129,7 @@ export class InternalForwarder {
         passedBy: mail.passedBy?.[address],
       })),
     );
+    const recipients = named.flat();
     if (onward !== undefined && (await onward.appliesTo(mail))) return await onward.check(delivery, parsed, recipients);
     return { versions: [{ delivery, recipients }], settled: new Map() };
   }
