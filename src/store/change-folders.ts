@@ -1,11 +1,13 @@
 /** Creates, renames and deletes folders, once for each command (idempotency/command-history.ts). */
 
 import { present as mustBe } from '../base/assert.ts';
+import { MAX_MAILBOX_LEVELS } from '../mail/limits.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import type { ChangePort } from './change-port.ts';
 import type { FactOf } from './facts.ts';
 import { folderNamed, planDelete, planFolder, planRename } from './folders/plan-folders.ts';
 import { knownResponse, planCommandRecord, refuseDone } from './idempotency/command-history.ts';
+import { MAX_RIGHTS } from './limits.ts';
 import type { Folder, IdempotencyKey, SpecialUse } from './mail-types.ts';
 import { copyOrMove } from './messages/copy-messages.ts';
 import type { PlanContext } from './plan-context.ts';
@@ -25,20 +27,35 @@ interface RenameRequest {
   readonly once: IdempotencyKey | undefined;
 }
 
-export function createFolder(
+/**
+ * Creates the missing parents too. Each new folder inherits a record for every grantee, so with many grantees each
+ * parent is created in a change of its own.
+ */
+export async function createFolder(
   port: ChangePort,
   { mailboxId, name, once }: FolderRequest,
   use?: SpecialUse,
   isPrivate = false,
 ): Promise<Folder> {
-  return port.change((state) => {
-    refuseDone(state, once);
-    const fact = planFolder(state, mailboxId, name, use);
-    const made = mustBe(fact.folders.at(-1), 'At least the wanted folder is missing');
-    const note = planCommandRecord(state, once, { uidValidity: made.uidValidity, pairs: [] });
-    port.record([...note, fact, ...(isPrivate ? [] : inheritedRights(state, fact))]);
-    return mustBe(state.queries.folderById(made.id), 'The folder was just made');
-  });
+  for (let changes = 1; ; changes++) {
+    const folder = await port.change((state) => {
+      refuseDone(state, once);
+      const withRights = (created: FactOf<'FoldersCreated'>) => [
+        created,
+        ...(isPrivate ? [] : inheritedRights(state, created)),
+      ];
+      const fact = planFolder(state, mailboxId, name, use);
+      const levels = fact.folders.length;
+      const top = withRights({ ...fact, folders: fact.folders.slice(0, 1) });
+      if (levels > 1 && levels * top.length > MAX_RIGHTS && changes < MAX_MAILBOX_LEVELS) return void port.record(top);
+      const made = mustBe(fact.folders.at(-1), 'At least the wanted folder is missing');
+      const note = planCommandRecord(state, once, { uidValidity: made.uidValidity, pairs: [] });
+      port.record([...note, ...(levels > 1 ? withRights(fact) : top)]);
+      return mustBe(state.queries.folderById(made.id), 'The folder was just made');
+    });
+    if (folder !== undefined) return folder;
+    await port.yieldTurn();
+  }
 }
 
 export function deleteFolder(port: ChangePort, { mailboxId, name, once }: FolderRequest): Promise<void> {

@@ -122,6 +122,8 @@ export interface MailboxSettings {
   usedBytes(mailboxId: number): number;
   /** The granted rights. The owner has all rights and is not listed. */
   rights(folderId: number): readonly FolderRights[];
+  /** One grantee's entry of `rights`, or the empty string. */
+  givenRights(folderId: number, granteeId: number): string;
   /** These are not included in `rights`. */
   inactiveRights(folderId: number): readonly InactiveRights[];
   /** Removes an entry of `inactiveRights`. */

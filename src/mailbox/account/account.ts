@@ -141,8 +141,7 @@ export class Account {
     const id = (this.#store.mailboxByAddress(address) ?? this.#store.recipients.directoryAliases.ownersOf(address)[0])
       ?.id;
     if (id === undefined || this.#store.recipients.isGroup(id)) return undefined;
-    const hasRights = this.#store.settings.rights(folder.id).some(({ granteeId }) => granteeId === id);
-    return hasRights || !this.#isSeparatedFrom(id) ? id : undefined;
+    return !this.#isSeparatedFrom(id) || this.#store.settings.givenRights(folder.id, id) !== '' ? id : undefined;
   }
 
   /** Problem('OwnerHasAllRights') */

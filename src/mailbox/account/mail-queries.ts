@@ -27,6 +27,6 @@ export type MailQueries = Pick<
   | 'commandsRecordedAt'
   | 'responseTo'
 > & {
-  readonly settings: Pick<MailboxSettings, 'quota' | 'rights' | 'inactiveRights'>;
+  readonly settings: Pick<MailboxSettings, 'quota' | 'rights' | 'givenRights' | 'inactiveRights'>;
   readonly imported: Pick<MailStore['imported'], 'rows'>;
 };

@@ -17,6 +17,7 @@ import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { quotaOf } from '../messages/quota.ts';
 import {
   activeRights,
+  givenRights,
   inactiveRights,
   planRights,
   removalOf,
@@ -70,6 +71,10 @@ export class StoredSettings implements MailboxSettings {
 
   rights(folderId: number): readonly FolderRights[] {
     return activeRights(this.#port.state(), folderId);
+  }
+
+  givenRights(folderId: number, granteeId: number): string {
+    return givenRights(this.#port.state(), folderId, granteeId);
   }
 
   inactiveRights(folderId: number): ReturnType<MailboxSettings['inactiveRights']> {

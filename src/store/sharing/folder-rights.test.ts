@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { SCHEMA_VERSION_WITH_GRANTED_RIGHTS } from '../database/migrations.ts';
 import { digestApplied } from '../digest.ts';
 import type { Fact } from '../facts.ts';
-import { REMOVED_MAILBOX_RETENTION_MS } from '../limits.ts';
+import { MAX_RIGHTS, REMOVED_MAILBOX_RETENTION_MS } from '../limits.ts';
 import { ANYONE } from '../mailbox-state.ts';
 import { Queries } from '../queries.ts';
 import type { StorageGroup } from '../storage-group.ts';
@@ -134,4 +134,23 @@ test('folder rights: the user of a stored right was lost: the migration keeps th
   assert.deepEqual([entry?.address, entry?.rights], ['', 'lr']);
   await store.settings.removeRights(inboxIn(store), entry?.guid ?? '');
   assert.deepEqual(store.settings.inactiveRights(inboxIn(store)), []);
+});
+
+test('folder rights: many levels inherit many grantees: every level has them all, and no change has many records', async () => {
+  const { store, anna } = await sharing();
+  const grantees = MAX_RIGHTS / 5;
+  for (let number = 1; number < grantees; number++) {
+    const { mailbox } = await makeMailbox(store, `user${number}@example.test`);
+    await store.settings.setRights(inboxIn(store), { granteeId: mailbox.id, rights: 'lr' });
+  }
+  const names = Array.from({ length: 12 }, (_, depth) => `INBOX${'/a'.repeat(depth + 1)}`);
+  const existing = () => names.flatMap((name) => store.folderByName(anna.id, name) ?? []);
+  const creation = store.createFolder(anna.id, names.at(-1) ?? '');
+  while (existing().length === 0) await undefined;
+  assert.equal(existing().length, 1);
+  assert.equal((await creation).name, names.at(-1));
+  assert.deepEqual(
+    existing().map(({ id }) => store.settings.rights(id).length),
+    names.map(() => grantees),
+  );
 });

@@ -27,6 +27,12 @@ export function activeRights({ queries, mailboxState }: Source, folderId: number
   return [...mailboxState.rights(folderId), ...granted].sort((one, other) => one.granteeId - other.granteeId);
 }
 
+/** One grantee's entry of `activeRights`, without reading the other users' entries. Empty if there is none. */
+export function givenRights({ queries, mailboxState }: Source, folderId: number, granteeId: number): string {
+  const byId = mailboxState.rights(folderId).find((each) => each.granteeId === granteeId);
+  return byId?.rights ?? mailboxState.granted.rightsOf(folderId, queries.mailboxById(granteeId)?.guid ?? '');
+}
+
 export function inactiveRights({ queries, mailboxState }: Source, folderId: number): InactiveRights[] {
   return mailboxState.granted.onFolder(folderId).flatMap(({ guid, address, rights }) => {
     const user = queries.mailboxByGuid(guid);
@@ -90,10 +96,13 @@ export function planRights(state: PlanContext, folderId: number, wanted: FolderR
   const rights = inOrder(wanted.rights);
   if (granteeId === mailboxId || wanted.rights.split('').some((right) => !ALL_RIGHTS.includes(right)))
     throw new Problem('RightsInvalid', 'Cannot set the rights: these cannot be given, or not to this mailbox.');
-  const known = activeRights(state, folderId);
-  const before = known.find((each) => each.granteeId === granteeId)?.rights ?? '';
+  const before = givenRights(state, folderId, granteeId);
   if (before === rights) return [];
-  if (before === '' && known.length + inactiveRights(state, folderId).length >= MAX_RIGHTS)
+  const { mailboxState } = state;
+  if (
+    before === '' &&
+    mailboxState.rights(folderId).length + mailboxState.granted.onFolder(folderId).length >= MAX_RIGHTS
+  )
     throw new Problem(
       'TooManyRights',
       `Cannot set the rights: ${MAX_RIGHTS} users may have rights in one folder. Remove some first.`,

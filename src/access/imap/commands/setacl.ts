@@ -19,8 +19,7 @@ async function change(
   for (const { guid } of inactive) await session.account.removeRights(folder, guid);
   if (inactive.length > 0) return {};
   const granteeId = granteeOf(session, folder, identifier);
-  const known = session.store.settings.rights(folder.id).find((each) => each.granteeId === granteeId);
-  const rights = changedRights(known?.rights ?? '', wanted);
+  const rights = changedRights(session.store.settings.givenRights(folder.id, granteeId), wanted);
   await session.account.setRights(folder, { granteeId, rights });
   return {};
 }

@@ -67,9 +67,9 @@ export function inactiveIdentifier({ guid, address, isRemoved }: InactiveRights)
 
 /** The entries that are not in effect and have this identifier or, if no mailbox here has it, this address. */
 export function inactiveNamed(session: SessionContext, folder: Folder, identifier: string): readonly InactiveRights[] {
+  const isGuid = identifier.startsWith(INACTIVE);
+  if (!isGuid && session.account.granteeId(folder, identifier) !== undefined) return [];
   const entries = session.store.settings.inactiveRights(folder.id);
-  if (identifier.startsWith(INACTIVE))
-    return entries.filter(({ guid }) => identifier.startsWith(guid, INACTIVE.length));
-  if (session.account.granteeId(folder, identifier) !== undefined) return [];
+  if (isGuid) return entries.filter(({ guid }) => identifier.startsWith(guid, INACTIVE.length));
   return entries.filter(({ address }) => address !== '' && canonicalAddress(address) === canonicalAddress(identifier));
 }
