@@ -62,6 +62,8 @@ const listedCollection = v.object({
   owner: principal,
   properties,
   access: accessLevel,
+  /** 'create': the user may create a private event, but then sees only its times. */
+  privateEvents: v.optional(v.picklist(['see', 'create', 'none'])),
   /** It changes whenever an object does. */
   syncToken: v.string(),
   /** In an address book, the size that a contact may have. */
@@ -312,6 +314,10 @@ export const davMethods = {
       name: v.string(),
       text: v.string(),
       mayMove: v.optional(v.boolean()),
+      /** For a new object: the calendar's owner also gets the user's alarms. */
+      remindsOwner: v.optional(v.boolean()),
+      /** For a new object: the series in this mailbox that it continues. It takes the other users' alarms from it. */
+      continues: v.optional(v.object({ collection: collectionName, name: v.string() })),
     }),
     response: writeResult,
   }),

@@ -66,7 +66,9 @@ export async function planPut(
   text: string,
 ): Promise<PlannedObject> {
   const { context, collection } = write;
-  const plain = checkedCalendarObject(collection, object, text);
+  // A delegate may enter a private event for the owner, but not hide an existing one.
+  const mayBePrivate = previous === undefined && context.role === 'delegate';
+  const plain = checkedCalendarObject(mayBePrivate ? { ...collection, masked: 'none' } : collection, object, text);
   await checkNotEnded(context, object, previous);
   await context.slice.step();
   const stored = storedMeeting(context, previous);

@@ -64,7 +64,8 @@ export const invitationHandlers = {
       if (parts.every(isCancelled)) throw invalid(REFUSALS.cancelled);
       // Only the first acceptance adds a reminder. If it is missing later, that is the user's choice.
       const isFirst = answer !== 'DECLINED' && !(meeting.master && hasAccepted(meeting.master, self));
-      if (isFirst && context.role === 'owner')
+      // It is the owner's, also if somebody else answers for her.
+      if (isFirst && context.owner.type === 'user')
         for (const part of parts) if (!hasAccepted(part, self)) addDefaultReminder(part);
       const changed = answerParts(parts, self, answer);
       const answered = changed.some((part) => part === meeting.master) ? [...meeting.parts.values()] : changed;

@@ -60,7 +60,7 @@ export async function takeOver(
   const { collections } = context.store;
   const seen = Meeting.parse(visibleText(collection, taken.index, taken.entry));
   const whole = completed(seen, new Meeting(object));
-  const text = textToStore(collection, whole, taken.index, taken.entry);
+  const text = textToStore(collection, whole, taken.index.text(taken.entry));
   checkedCalendarObject(collection, object, text);
   const source = { ...write, collection: context.open(taken.collection, 'write') };
   const planned = await planPut(source, taken, parsePacked(text), text);

@@ -110,6 +110,7 @@ function listed(context: MailboxContext): ListedCollection[] {
       owner: context.owner,
       properties: visibleProperties(collection),
       access,
+      privateEvents: collection.masked === 'none' ? 'see' : context.role === 'delegate' ? 'create' : 'none',
       syncToken,
       cardBytes: kind === 'addressBook' ? contactLimits.cardBytes : undefined,
     };

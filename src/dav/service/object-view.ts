@@ -37,10 +37,9 @@ export function visibleText(
 export function textToStore(
   { alarms }: Pick<OpenCollection, 'alarms'>,
   text: string,
-  index: CollectionIndex,
-  previous: ObjectEntry | undefined,
+  stored: string | undefined,
 ): string {
-  return alarms ? withAllAlarms(text, previous && index.text(previous), alarms.user) : text;
+  return alarms ? withAllAlarms(text, stored, alarms.user) : text;
 }
 
 /** The hash of a private text would confirm a guess of it, so a masked object's ETag derives from its revision. */

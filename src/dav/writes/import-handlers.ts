@@ -57,7 +57,8 @@ interface Batch {
 async function importOne(batch: Batch, given: string): Promise<ImportOutcome> {
   const { context, collection, index, key, meetings, writes } = batch;
   const object = collection.kind === 'calendar' ? parseCalendarObject(given) : undefined;
-  const text = object ? textToStore(collection, given, index, index.withUid(object.uid)) : given;
+  const earlier = object && index.withUid(object.uid);
+  const text = object ? textToStore(collection, given, earlier && index.text(earlier)) : given;
   const checked = object
     ? checkedCalendarObject(collection, text === given ? object : parseCalendarObject(text), text)
     : newObject(collection, text);

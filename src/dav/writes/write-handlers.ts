@@ -5,13 +5,14 @@
 
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { parsePacked } from '../../calendar/scheduling/packed-attendees.ts';
 import { folderNameOf, isScheduled, isUrlName } from '../../mail/collection-names.ts';
 import type { CollectionIndex } from '../../store/collections/collection-index.ts';
 import { collectionLimits } from '../../store/collections/limits.ts';
 import type { ObjectEntry } from '../../store/collections/object-entry.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
-import type { Conditions, ListedObject, WriteResult } from '../protocol.ts';
+import type { Conditions, DavMethods, ListedObject, WriteResult } from '../protocol.ts';
 import { endWithCalendar, planPut, planRemoval } from '../scheduling/client-changes.ts';
 import { checkRoom } from '../scheduling/room-bookings.ts';
 import { copyTakenBy, takeOver, wasMovedFrom } from '../scheduling/taken-copies.ts';
@@ -19,6 +20,7 @@ import {
   asWriter,
   type Handlers,
   isDefault,
+  type MailboxContext,
   notPermitted,
   type OpenCollection,
   openMailbox,
@@ -35,7 +37,8 @@ export const writeHandlers = {
       const previous = index.get(name);
       if (previous?.requestKey === key) return resultOf(previous, request.text, request.ifMatch === undefined);
       checkWrite(collection, name, previous, request);
-      const text = textToStore(collection, request.text, index, previous);
+      const stored = previous ? index.text(previous) : await sourceOfAlarms(context, request);
+      const text = textToStore(collection, request.text, stored);
       const object = isScheduled(collection) ? parsePacked(text) : undefined;
       const write = { context, collection, key, isCurrent: request.ifMatch?.includes(previous?.etag ?? '') === true };
       const taken = object && !previous ? await copyTakenBy(write, object, request.mayMove === true) : undefined;
@@ -116,6 +119,18 @@ export const writeHandlers = {
     });
   },
 } satisfies Partial<Handlers>;
+
+/** The text from which a new object takes the alarms of other users. An alarm that names no user is the owner's. */
+async function sourceOfAlarms(
+  context: MailboxContext,
+  { text, remindsOwner, continues }: RequestOf<DavMethods['put']>,
+) {
+  if (continues === undefined) return remindsOwner ? text : undefined;
+  const collection = context.open(continues.collection, 'write');
+  const index = await context.index(collection);
+  const entry = index?.get(continues.name);
+  return entry && !isMasked(collection, entry) ? index?.text(entry) : undefined;
+}
 
 /** RFC 9110 13.2.2, RFC 6638 8.3 */
 function checkWrite(

@@ -1,11 +1,14 @@
 /** A boss, his assistant and a colleague, side by side. She has full access to his mailbox, and Send on Behalf. */
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/base/units.ts';
 import type { Demo } from '../../support/demo.ts';
-import { checkView, logIn, openFolder, type Walk, withWebmail } from '../../support/webmail/walk.ts';
+import { callAction } from '../../support/webmail/collections.ts';
+import { checkView, logIn, openFolder, type Walk, webmailUrl, withWebmail } from '../../support/webmail/walk.ts';
 import { composerOf, press, pressBelowConversation, startMessage, untilStored } from '../../support/webmail/writing.ts';
 
 const [BOSS, ASSISTANT, COLLEAGUE] = ['user1@example.test', 'user2@example.test', 'user3@example.test'];
+const DAY = `${new Date().getFullYear() + 1}-03-04`;
 
 interface Office {
   readonly demo: Demo;
@@ -24,7 +27,8 @@ export const walk: Walk = async (assistant, demo) => {
         await page.addInitScript("localStorage.setItem('holdfast-undo-send-seconds', '0')");
         await logIn(page, demo, user);
       }
-      for (const step of [replyAsHerself, replyForBoss, schedule]) await step({ demo, boss, assistant, colleague });
+      for (const step of [replyAsHerself, replyForBoss, schedule, remind, createPrivate, hideInvitation])
+        await step({ demo, boss, assistant, colleague });
     }),
   );
 };
@@ -103,4 +107,70 @@ async function schedule({ boss, assistant }: Office): Promise<void> {
   assert.equal(await composerOf(assistant).getByLabel('From').inputValue(), BOSS);
   await press(composerOf(assistant), 'Save and close');
   await boss.getByRole('button', { name: 'Scheduled 1' }).waitFor();
+}
+
+async function startEvent(page: Page, demo: Demo, day: string, title: string) {
+  await page.goto(webmailUrl(demo, `#calendar?view=day&date=${day}`));
+  await page.locator('.calendar-entry').first().waitFor();
+  await press(page, 'New event');
+  await page.locator('dialog').getByLabel('Title').fill(title);
+  return page.locator('dialog');
+}
+
+async function saveEvent(page: Page): Promise<void> {
+  await page.locator('dialog [type=submit]').click();
+  await page.locator('dialog').waitFor({ state: 'detached' });
+}
+
+async function remind({ demo, boss, assistant }: Office): Promise<void> {
+  const form = await startEvent(assistant, demo, new Date(Date.now() + 3 * DAY_MS).toISOString().slice(0, 10), 'Train');
+  await form.getByLabel('Calendar', { exact: true }).selectOption({ label: 'User 1' });
+  await form.getByLabel('Reminder').selectOption(String((7 * DAY_MS) / MINUTE_MS));
+  await saveEvent(assistant);
+  for (const page of [boss, assistant]) await page.locator('.reminder', { hasText: 'Train' }).waitFor();
+  await assistant.locator('.reminder').getByText('User 1').waitFor();
+  for (const page of [boss, assistant]) await press(page, 'Dismiss');
+}
+
+async function createPrivate({ demo, boss, assistant, colleague }: Office): Promise<void> {
+  await demo.cmdlet('Add-MailboxFolderPermission', {
+    Identity: `${BOSS}:/Calendar`,
+    User: COLLEAGUE,
+    AccessRights: 'Editor',
+  });
+  await colleague.reload();
+  const refused = await startEvent(colleague, demo, DAY, 'Doctor');
+  await refused.getByLabel('Private').check();
+  await refused.getByLabel('Calendar', { exact: true }).selectOption({ label: 'User 1' });
+  await press(refused, 'Save');
+  await refused.getByRole('alert').getByText('You cannot save a private event').waitFor();
+  const form = await startEvent(assistant, demo, DAY, 'Doctor');
+  await form.getByLabel('Private').check();
+  await form.getByLabel('Calendar', { exact: true }).selectOption({ label: 'User 1' });
+  await form.getByText('you will see only its time').waitFor();
+  await checkView(assistant, 'event-for-boss');
+  await saveEvent(assistant);
+  await assistant.locator('.event', { hasText: 'Private' }).waitFor();
+  await boss.goto(webmailUrl(demo, `#calendar?view=day&date=${DAY}`));
+  await boss.locator('.event', { hasText: 'Doctor' }).waitFor();
+}
+
+async function hideInvitation({ boss, assistant, colleague }: Office): Promise<void> {
+  const { owner } = (await callAction(colleague, 'collections', {})).collections[0]!;
+  const event = { collection: { owner, kind: 'calendar', name: 'default' }, name: 'm.ics', zone: 'UTC' } as const;
+  const save = (version: string | null, changes: object) =>
+    callAction(colleague, 'save-event', { ...event, scope: 'series', key: crypto.randomUUID(), version, changes });
+  const time = { startMs: Date.parse(DAY) + 12 * HOUR_MS, endMs: Date.parse(DAY) + 13 * HOUR_MS, isAllDay: false };
+  const invite = [{ address: BOSS, name: '', isRoom: false, isOptional: false }];
+  const { version } = await save(null, { title: 'Interview', time, invite });
+  await boss.locator('.event', { hasText: 'Interview' }).click();
+  for (const option of ['Show as free', 'Private']) await boss.locator('dialog').getByLabel(option).check();
+  await boss.locator('dialog').getByText('Private · Free').waitFor();
+  await checkView(boss, 'private-invitation');
+  await press(boss.locator('dialog'), 'Close');
+  await save(version, { title: 'Second interview', time: { ...time, endMs: time.endMs + HOUR_MS } });
+  await boss.locator('.event', { hasText: 'Second interview' }).waitFor();
+  await assistant.reload();
+  await assistant.locator('.event', { hasText: 'Private' }).nth(1).waitFor();
+  assert.doesNotMatch(await assistant.content(), /Doctor|interview/i);
 }

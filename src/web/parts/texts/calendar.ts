@@ -57,6 +57,18 @@ export const t = defineTexts({
   busy: ['Busy', 'Beschäftigt'],
   free: ['Free', 'Frei'],
   private: ['Private', 'Privat'],
+  hiddenFromYou: [
+    'Once it is saved, you will see only its time. You cannot change it, and are not reminded.',
+    'Nach dem Speichern sehen Sie nur noch die Zeit des Termins. Sie können ihn nicht ändern und werden nicht erinnert.',
+  ],
+  cannotBePrivate: [
+    'You cannot save a private event in this calendar. Choose another calendar, or untick Private.',
+    'In diesem Kalender können Sie keinen privaten Termin speichern. Wählen Sie einen anderen, oder entfernen Sie das Häkchen bei „Privat“.',
+  ],
+  mailStaysReadable: [
+    'Others see only its time. Users with access to your mail can still read an invitation that was not private.',
+    'Andere sehen nur die Zeit. Wer Zugriff auf Ihre E-Mails hat, kann eine nicht private Einladung weiterhin lesen.',
+  ],
   allDay: ['All day', 'Ganztägig'],
   states: [
     { unanswered: 'Not answered', tentative: 'Tentative', declined: 'Declined', cancelled: 'Cancelled' },
@@ -186,6 +198,8 @@ export const t = defineTexts({
 
   reminder: ['Reminder', 'Erinnerung'],
   reminders: ['Reminders', 'Erinnerungen'],
+  alsoRemind: [(name: string) => `Also remind ${name}`, (name: string) => `Auch ${name} erinnern`],
+  remindsOnlyYou: ['This reminder is only for you.', 'Diese Erinnerung gilt nur für Sie.'],
   noReminder: ['None', 'Keine'],
   atStart: ['At the start', 'Zu Beginn'],
   before: [(length: string) => `${length} before`, (length: string) => `${length} vorher`],

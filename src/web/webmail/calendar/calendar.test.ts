@@ -13,7 +13,7 @@ import {
   wallTimeIn,
 } from './dates.ts';
 import { blankFields, changesOf, draftOf, spanOf, withStart } from './draft.ts';
-import { DISMISSED, dueReminders, withRecord } from './due-reminders.ts';
+import { DISMISSED, dueReminders, ownerIsReminded, rings, withRecord } from './due-reminders.ts';
 import { timesText } from './format.ts';
 import { fitRow, inColumn, inRow } from './layout.ts';
 import { daysOf, pageFrom, parseCalendarRoute } from './route.ts';
@@ -152,4 +152,23 @@ test("calendar formats: the device's zone changes: times follow", (t) => {
   assert.match(timesText(meeting), /^10:00/);
   process.env['TZ'] = 'Europe/London';
   assert.match(timesText(meeting), /^9:00/);
+});
+
+test("reminders: others' calendars: ring for an editor, and for a manager who shows them", () => {
+  const levels = ['freeBusy', 'read', 'write', 'manage'] as const;
+  const ringing = (isShown: boolean) => levels.filter((access) => rings({ isOwn: false, access }, isShown));
+  assert.deepEqual([ringing(false), ringing(true)], [['write'], ['write', 'manage']]);
+});
+
+test("reminders: a new event in another's calendar: is also the owner's, by default only in her main one", () => {
+  const main = { access: 'write', name: 'default', isRoom: false } as const;
+  const calendars = [
+    main,
+    { ...main, name: 'team' },
+    { ...main, isRoom: true },
+    { ...main, access: 'manage' as const },
+  ];
+  const reminded = (chosen?: boolean) => calendars.map((each) => ownerIsReminded(each, chosen));
+  assert.deepEqual(reminded(), [true, false, undefined, undefined]);
+  assert.deepEqual([reminded(false)[0], reminded(true)[1]], [false, true]);
 });

@@ -6,6 +6,7 @@ import { callAction } from '../client/actions.ts';
 import { openDialog } from '../ui/dialogs.tsx';
 import { showError, showToast } from '../ui/toasts.tsx';
 import type { Span } from './dates.ts';
+import type { EventFields } from './draft.ts';
 import { type CalendarEvent, eventRef, reloadEvents } from './events.ts';
 import { spanText } from './format.ts';
 
@@ -104,8 +105,10 @@ export async function answerEvent(event: CalendarEvent, answer: InputOf<'answer-
   if (scope && (await change(event, callAction('answer-event', request)))) showToast({ text: t.answered });
 }
 
-/** Sets the reminder of the whole series. Returns the event's new version. */
-export async function setReminder(event: CalendarEvent, reminderMinutes: number | null): Promise<string | undefined> {
-  const request = { ...requestFor(event), version: event.version, changes: { reminderMinutes } };
+export type OwnOptions = Partial<Pick<EventFields, 'reminderMinutes' | 'isFree' | 'isPrivate'>>;
+
+/** Changes an invitation's whole series, without mail. Returns the event's new version. */
+export async function setOwnOptions(event: CalendarEvent, changes: OwnOptions): Promise<string | undefined> {
+  const request = { ...requestFor(event), version: event.version, changes };
   return (await change(event, callAction('save-event', { ...request, scope: 'series' })))?.version;
 }

@@ -1,9 +1,10 @@
 /** The dialog that shows an event, with the commands that the user has for it. */
 import type { ComponentChildren } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { Icon, type IconName } from '../../parts/icon.tsx';
 import { Fault } from '../../parts/layout.tsx';
 import { t } from '../../parts/texts/calendar.ts';
+import { CheckField } from '../../self-service/forms.tsx';
 import type { OutputOf } from '../../self-service/server.ts';
 import { callAction } from '../client/actions.ts';
 import { useObserved } from '../client/observable.ts';
@@ -12,7 +13,15 @@ import { collections, idOf, labelOf } from '../collections/collections.ts';
 import { findLinks } from '../html/plain-text.ts';
 import { openDialog } from '../ui/dialogs.tsx';
 import { AnswerBadge, Person } from './attendees.tsx';
-import { answerEvent, askScope, deleteEvent, setReminder, titleOf, warningsOf } from './commands.tsx';
+import {
+  answerEvent,
+  askScope,
+  deleteEvent,
+  type OwnOptions,
+  setOwnOptions,
+  titleOf,
+  warningsOf,
+} from './commands.tsx';
 import { browserZone, wallTimeIn } from './dates.ts';
 import type { EventFields } from './draft.ts';
 import { editEvent, ReminderField } from './editor.tsx';
@@ -66,11 +75,11 @@ function useStored(listed: CalendarEvent) {
       .ofKind('calendar')
       .find((each) => idOf(each) === idOf(listed.calendar)) ?? {};
   useEffect(() => void (listed.isMasked || load()), [syncToken]);
-  return { stored, setStored, fault, load };
+  return { stored, fault, load };
 }
 
 function Details({ listed, close }: { listed: CalendarEvent; close: () => void }) {
-  const { stored, setStored, fault, load } = useStored(listed);
+  const { stored, fault, load } = useStored(listed);
   const fields = stored && (listed.recurrenceIdMs === undefined ? stored.whole : stored.occurrence);
   const event = { ...listed, ...fields?.time, version: stored?.version ?? listed.version };
   const { state, calendar } = event;
@@ -90,7 +99,11 @@ function Details({ listed, close }: { listed: CalendarEvent; close: () => void }
       <Fact icon="calendar">
         {spanText(event)} {state !== 'confirmed' && <span class="badge weak">{t.states[state]}</span>}
         <p class="quiet">
-          {[labelOf(calendar), event.isPrivate && calendar.access !== 'freeBusy' && t.private, fields?.isFree && t.free]
+          {[
+            labelOf(calendar),
+            (fields ?? event).isPrivate && calendar.access !== 'freeBusy' && t.private,
+            fields?.isFree && t.free,
+          ]
             .filter(Boolean)
             .join(' · ')}
         </p>
@@ -98,18 +111,7 @@ function Details({ listed, close }: { listed: CalendarEvent; close: () => void }
       <Warnings event={listed} attendees={fields?.attendees} />
       {fields && <Facts fields={fields} whole={stored.whole ?? fields} hasReminder={!mayAnswer} />}
       <Fault text={fields === null ? t.occurrenceGone : fault} />
-      {fields && mayAnswer && (
-        <ReminderField
-          value={fields.reminderMinutes}
-          onChange={(minutes) => {
-            setStored({
-              ...stored,
-              [listed.recurrenceIdMs === undefined ? 'whole' : 'occurrence']: { ...fields, reminderMinutes: minutes },
-            });
-            void setReminder(event, minutes).then(load);
-          }}
-        />
-      )}
+      {fields && mayAnswer && <InvitationOptions event={event} fields={fields} reload={load} />}
       {(fields || event.isMasked) && mayDelete(event) && (
         <div class="actions">
           <button type="button" class="danger" onClick={closeAnd(() => deleteEvent(event))}>
@@ -132,6 +134,39 @@ function Details({ listed, close }: { listed: CalendarEvent; close: () => void }
             ))}
         </div>
       )}
+    </>
+  );
+}
+
+/** What an attendee decides for her own copy. Each change is saved at once, after the one before it. */
+function InvitationOptions(props: { event: CalendarEvent; fields: EventFields; reload: () => Promise<void> }) {
+  const { event, fields, reload } = props;
+  const [unsaved, setUnsaved] = useState<OwnOptions>({});
+  const saving = useRef<Promise<string | undefined>>(undefined);
+  const save = async (changes: OwnOptions): Promise<void> => {
+    setUnsaved((earlier) => ({ ...earlier, ...changes }));
+    const own = Promise.resolve(saving.current).then((version = event.version) =>
+      setOwnOptions({ ...event, version }, changes),
+    );
+    saving.current = own;
+    await own.then(reload);
+    if (saving.current !== own) return;
+    saving.current = undefined;
+    setUnsaved({});
+  };
+  const shown = { ...fields, ...unsaved };
+  const field = <K extends keyof OwnOptions>(key: K) => ({
+    value: shown[key],
+    onChange: (value: EventFields[K]) => void save({ [key]: value }),
+  });
+  return (
+    <>
+      <ReminderField {...field('reminderMinutes')} />
+      <div class="field-row">
+        <CheckField label={t.showAsFree} {...field('isFree')} />
+        {event.calendar.privateEvents === 'see' && <CheckField label={t.private} {...field('isPrivate')} />}
+      </div>
+      {shown.isPrivate && <p class="quiet">{t.mailStaysReadable}</p>}
     </>
   );
 }

@@ -1,4 +1,5 @@
-/** Decides which reminders are due. */
+/** Decides who is reminded, and which reminders are due. */
+import type { Collection } from '../collections/collections.ts';
 import { DAY_MS, MINUTE_MS } from './dates.ts';
 import type { CalendarEvent } from './events.ts';
 
@@ -11,6 +12,22 @@ export const DISMISSED = { hiddenUntilMs: Number.MAX_SAFE_INTEGER };
 
 /** A reminder stays until its event has ended, but at least this long. */
 const LEAST_SHOWN_MS = 15 * MINUTE_MS;
+
+/**
+ * An editor's alarms are her own, so they ring wherever she can set one. The managers of a shared mailbox have its
+ * alarms in common, and each gets them while she shows the calendar.
+ */
+export function rings({ isOwn, access }: Pick<Collection, 'isOwn' | 'access'>, isShown: boolean): boolean {
+  return isOwn || access === 'write' || (access === 'manage' && isShown);
+}
+
+/**
+ * Whether the owner also gets the reminder of a new event. By default she does in her main calendar, but not in one
+ * that she keeps for a team. Undefined if there is no such choice.
+ */
+export function ownerIsReminded(calendar: Pick<Collection, 'access' | 'name' | 'isRoom'>, chosen: boolean | undefined) {
+  return calendar.access === 'write' && !calendar.isRoom ? (chosen ?? calendar.name === 'default') : undefined;
+}
 
 /** For each event its latest alarm. The id has the event's start, so an event that is moved rings again. */
 export function dueReminders<T extends Pick<CalendarEvent, 'id' | 'state' | 'startMs' | 'endMs' | 'alarmsMs'>>(

@@ -15,6 +15,7 @@ import { showToast } from '../ui/toasts.tsx';
 import { Attendees } from './attendees.tsx';
 import { browserZone, type Span } from './dates.ts';
 import { blankFields, changesOf, type Draft, draftOf, type EventFields, sendsMail, spanOf } from './draft.ts';
+import { ownerIsReminded } from './due-reminders.ts';
 import { type CalendarEvent, eventRef, reloadEvents } from './events.ts';
 import { reminderText } from './format.ts';
 import { calendarLimits as limits } from './limits.ts';
@@ -30,6 +31,8 @@ interface Editing {
   readonly before: Draft;
   readonly draft: Value<Draft>;
   readonly calendar: Value<Collection>;
+  /** Undefined until the user chooses. */
+  readonly remindsOwner: Value<boolean | undefined>;
   readonly status: Value<{ readonly phase: 'editing' | 'saving' | 'saved'; readonly fault?: string }>;
   version: string | null;
   /** A request is repeated with its key, so that it takes effect once. */
@@ -52,6 +55,7 @@ function start(event: CalendarEvent | undefined, scope: Editing['scope'], fields
   const values = {
     draft: new Value(before),
     calendar: new Value(to),
+    remindsOwner: new Value<boolean | undefined>(undefined),
     status: new Value({ phase: 'editing' as const }),
   };
   const { name = `${crypto.randomUUID()}.ics`, version = null } = event ?? {};
@@ -80,18 +84,21 @@ async function save(editing: Editing): Promise<void> {
   const { event, name, scope, before, status, version } = editing;
   const [draft, calendar] = [editing.draft.value, editing.calendar.value];
   if (spanOf(draft) === undefined) return status.set({ phase: 'editing', fault: t.endBeforeStart });
+  if (draft.isPrivate && calendar.privateEvents === 'none')
+    return status.set({ phase: 'editing', fault: t.cannotBePrivate });
   const changes = changesOf(before, draft, event === undefined);
   const moveTo = event && calendar.name !== event.calendar.name ? calendar.name : undefined;
   const ref = {
     ...eventRef(event ?? { calendar, name }),
     recurrenceIdMs: scope === 'series' ? undefined : event?.recurrenceIdMs,
   };
-  const input = JSON.stringify([ref, changes, moveTo]);
+  const remindsOwner = event ? undefined : ownerIsReminded(calendar, editing.remindsOwner.value);
+  const input = JSON.stringify([ref, changes, moveTo, remindsOwner]);
   if (editing.last?.input !== input) editing.last = { input, key: crypto.randomUUID() };
   status.set({ phase: 'saving' });
   try {
     if (Object.keys(changes).length > 0 || moveTo !== undefined)
-      await callAction('save-event', { ...ref, scope, version, changes, moveTo, key: editing.last.key });
+      await callAction('save-event', { ...ref, scope, version, changes, moveTo, remindsOwner, key: editing.last.key });
   } catch (error) {
     const current = isJmapError(error, 'EventChanged')
       ? await callAction('event', ref).catch(() => undefined)
@@ -118,6 +125,14 @@ export function ReminderField({ value, onChange }: { value: number | null; onCha
   return <ChoiceField label={t.reminder} choices={choices} value={String(value)} onChange={choose} />;
 }
 
+/** Reminders are personal. Only a new event can bring one for the calendar's owner. */
+function OwnersReminder({ editing: { event, remindsOwner }, calendar }: { editing: Editing; calendar: Collection }) {
+  const value = ownerIsReminded(calendar, useObserved(remindsOwner).value);
+  if (value === undefined) return null;
+  if (event) return <p class="quiet">{t.remindsOnlyYou}</p>;
+  return <CheckField label={t.alsoRemind(calendar.ownerName)} value={value} onChange={(to) => remindsOwner.set(to)} />;
+}
+
 function EventForm({ editing }: { editing: Editing }) {
   const { event, scope, before } = editing;
   const [draft, calendar] = [useObserved(editing.draft).value, useObserved(editing.calendar).value];
@@ -131,10 +146,10 @@ function EventForm({ editing }: { editing: Editing }) {
   const [calendars] = useState(() =>
     collections.ofKind('calendar').filter((each) => mayWrite(each) && each.owner === (event?.calendar ?? each).owner),
   );
-  const chooseCalendar = (id: string): void => {
-    editing.calendar.set(calendars.find((each) => idOf(each) === id)!);
-    if (!editing.calendar.value.isOwn) update({ isPrivate: false });
-  };
+  const chooseCalendar = (id: string): void => editing.calendar.set(calendars.find((each) => idOf(each) === id)!);
+  const privacy = event && calendar.privateEvents === 'create' ? 'none' : calendar.privateEvents;
+  // A tick from another calendar stays until the user removes it.
+  const offersPrivate = scope !== 'occurrence' && (privacy !== 'none' || draft.isPrivate);
   const changes = changesOf(before, draft, event === undefined);
   // Any change to the later part splits the series.
   const splits = scope === 'following' && event?.notifies === true && Object.keys(changes).length > 0;
@@ -161,10 +176,13 @@ function EventForm({ editing }: { editing: Editing }) {
           )}
           <ReminderField {...field('reminderMinutes')} />
         </div>
+        {draft.reminderMinutes !== null && <OwnersReminder editing={editing} calendar={calendar} />}
         <div class="field-row">
           <CheckField label={t.showAsFree} {...field('isFree')} />
-          {calendar.isOwn && scope !== 'occurrence' && <CheckField label={t.private} {...field('isPrivate')} />}
+          {offersPrivate && <CheckField label={t.private} {...field('isPrivate')} />}
         </div>
+        {draft.isPrivate && privacy === 'create' && <p class="notice weak">{t.hiddenFromYou}</p>}
+        {draft.isPrivate && privacy === 'none' && !fault && <p class="notice weak">{t.cannotBePrivate}</p>}
       </div>
       <div>
         <Attendees draft={draft} before={before} update={update} calendar={calendar} event={event} />

@@ -31,7 +31,7 @@ export const calendarLimits = {
   answerPollsMs: [1_500, 4_000, 10_000],
   /** An alarm is shown at most this long before its event. */
   reminderDays: 15,
-  reminderRetryMs: 120_000,
+  reminderPollMs: 120_000,
   snoozeMinutes: 5,
   shownReminders: 3,
 } as const;

@@ -13,6 +13,7 @@ export interface Collection extends CollectionRef {
   readonly access: AccessLevel;
   readonly isOwn: boolean;
   readonly isRoom: boolean;
+  readonly privateEvents: NonNullable<ListedCollection['privateEvents']>;
   readonly ownerName: string;
   readonly ownerAddress: string;
   /** It changes whenever an object does. */
@@ -70,7 +71,7 @@ export const collectionActions = {
 
 /** It omits a calendar that cannot hold `component`. */
 function shown(
-  { kind, name, owner, properties, access, syncToken }: ListedCollection,
+  { kind, name, owner, properties, access, syncToken, privateEvents = 'none' }: ListedCollection,
   userGuid: string,
   component: string,
 ): Collection[] {
@@ -80,6 +81,7 @@ function shown(
     owner: owner.guid,
     isOwn: owner.guid === userGuid,
     isRoom: owner.type === 'room',
+    privateEvents: owner.guid === userGuid ? ('see' as const) : privateEvents,
     ownerAddress: owner.address,
   };
   // Apple's clients append an alpha value.

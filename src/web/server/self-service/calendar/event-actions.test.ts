@@ -203,3 +203,36 @@ test('label actions: labels: are each kept, renamed and deleted alone, per user 
   );
   assert.deepEqual(await run(ben, labelActions.labels, {}), []);
 });
+
+test("event actions: an editor's reminder: is also the owner's on request, and each keeps hers in a split", async (t) => {
+  const { world, anna, ben, run, calendar, event, list } = await start(t);
+  await world.client.share(targetOf(anna), ben.user.address, 'write');
+  const other = { ...calendar.collection, name: 'other' };
+  await run(anna, collectionActions['create-collection'], { collection: other });
+  const save = (user: typeof anna, key: string, version: string | null, more: object) =>
+    run(user, actions['save-event'], { ...event, key: keyOf(key), version, ...more });
+  const minutesOf = async (user: typeof anna, collection?: object) =>
+    (await list(user, collection)).events.map(({ startMs, alarmsMs }) => alarmsMs.map((ms) => (startMs - ms) / 60_000));
+  const changes = { time: hourAt(MONDAY_MS), repeat: { ...repeat, count: 3 }, reminderMinutes: 15 };
+  const created = await save(ben, 'a', null, { changes, remindsOwner: true });
+  const { version } = await save(ben, 'b', created.version, { changes: { reminderMinutes: 5 } });
+  const following = (weeks: number) => ({ scope: 'following', recurrenceIdMs: MONDAY_MS + weeks * 7 * DAY_MS });
+  const later = await save(ben, 'c', version, { ...following(1), changes: { title: 'Later' } });
+  assert.deepEqual([await minutesOf(anna), await minutesOf(ben)], [Array(3).fill([15]), Array(3).fill([5])]);
+  await world.client.share({ ...targetOf(anna), collection: other }, ben.user.address, 'write');
+  await save(anna, 'd', later.version, { ...following(2), name: `${keyOf('c')}.ics`, changes: {}, moveTo: 'other' });
+  await save(ben, 'e', null, { collection: other, name: 'his.ics', changes: { ...changes, repeat: null } });
+  assert.deepEqual([(await minutesOf(anna, other)).flat(), (await minutesOf(ben, other)).flat()], [[15], [5, 15]]);
+});
+
+test('event actions: a new private event for somebody else: needs full access, and only the owner sees it', async (t) => {
+  const { world, anna, ben, run, event, list, twice } = await start(t);
+  await world.client.share(targetOf(anna), ben.user.address, 'write');
+  const changes = { title: 'Doctor', time: hourAt(MONDAY_MS), isPrivate: true };
+  const create = () => run(ben, actions['save-event'], { ...event, key: keyOf('a'), version: null, changes });
+  await assert.rejects(create(), { code: 'NotPermitted' });
+  await anna.store.recipients.access.setDelegate(anna.mailbox.id, ben.user.guid, true);
+  await twice(create);
+  const titlesOf = async (user: typeof anna) => (await list(user)).events.map(({ title }) => title);
+  assert.deepEqual([await titlesOf(anna), await titlesOf(ben)], [['Doctor'], ['Private']]);
+});

@@ -28,6 +28,8 @@ export const eventRequests = {
     /** With 'following' the event is split, and the later part is named after `key`. */
     scope: v.picklist(['occurrence', 'following', 'series']),
     changes: eventChanges,
+    /** For a new event in another user's calendar: she also gets its reminder. */
+    remindsOwner: v.optional(v.boolean()),
     /** The name of another calendar of the same owner. */
     moveTo: v.optional(collectionRef.entries.name),
   },

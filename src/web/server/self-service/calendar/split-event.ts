@@ -39,7 +39,8 @@ export async function saveFollowing(visit: Visit, request: Request): Promise<{ r
     // `saveEvent` also reports a changed event, and recognises a repeated request.
     if (original === undefined || isFirstOccurrence(original, idMs)) return await saveEvent(visit, request);
     if (occurrenceAt(original, idMs) === undefined) eventGone();
-    await rewrite(visit, { ...later, key: `${key}-store` }, (_blank, editor) => {
+    const continues = { collection, name: request.name };
+    await rewrite(visit, { ...later, key: `${key}-store`, continues }, (_blank, editor) => {
       const part = followingPart(original, idMs, key, editor.owner.addresses);
       noteChange(part, `${key}-store`);
       const selection = { scope: 'series', recurrenceIdMs: idMs } as const;

@@ -3,12 +3,13 @@
  * the request at another front end after a room's reply has rewritten the event.
  */
 import { isProblem, Problem } from '../../../../base/problem.ts';
+import type { RequestOf } from '../../../../base/wire/method.ts';
 import type { CalendarObject } from '../../../../calendar/calendar-object.ts';
 import { blankEvent, deleteOccurrences, type Editor, editEvent } from '../../../../calendar/editing/edit-event.ts';
 import { invalidEvent, replaceProperties } from '../../../../calendar/editing/event-times.ts';
 import { isSuspended, resume } from '../../../../calendar/editing/split-series.ts';
 import { jcalOf, textOf } from '../../../../calendar/jcal.ts';
-import type { WriteResult } from '../../../../dav/protocol.ts';
+import type { DavMethods, WriteResult } from '../../../../dav/protocol.ts';
 import type { Visit } from '../action.ts';
 import { targetOf } from './dav-user.ts';
 import type { EventRequest } from './event-requests.ts';
@@ -18,7 +19,8 @@ import { eventGone, findEvent, ownerOf, versionOf } from './read-events.ts';
 const LAST_CHANGE = 'x-holdfast-change';
 const EVENTS = { component: 'VEVENT', blank: blankEvent };
 
-type Change = Pick<EventRequest<'save'>, 'collection' | 'name' | 'key' | 'version' | 'zone'>;
+type Change = Pick<EventRequest<'save'>, 'collection' | 'name' | 'key' | 'version' | 'zone'> &
+  Pick<RequestOf<DavMethods['put']>, 'remindsOwner' | 'continues'>;
 /** Returns the new text, or undefined to delete the event. */
 type Edit = (object: CalendarObject, editor: Editor) => string | undefined;
 
@@ -34,7 +36,7 @@ function writtenVersion(result: WriteResult): string {
 /** Returns the new version, or undefined if the event no longer exists. Problem('EventChanged') */
 export async function rewrite(
   visit: Visit,
-  { collection, name, key, version, zone }: Change,
+  { collection, name, key, version, zone, remindsOwner, continues }: Change,
   edit: Edit,
   kind = EVENTS,
 ) {
@@ -56,7 +58,8 @@ export async function rewrite(
     const text = edit(object, { ...editor, owner: { ...editor.owner, addresses } });
     const request = { ...target, name, key, ...(stored ? { ifMatch: [stored.etag] } : { ifNoneMatch: ['*'] }) };
     try {
-      if (text !== undefined) return writtenVersion(await dav.call('put', { ...request, text }));
+      if (text !== undefined)
+        return writtenVersion(await dav.call('put', { ...request, text, remindsOwner, continues }));
       await dav.call('remove', request);
       return undefined;
     } catch (error) {
