@@ -1,5 +1,6 @@
 /** Performs the steps of the meeting model on the product. */
 import { isProblem } from '../../../src/base/problem.ts';
+import { putFromClient } from '../../../src/dav/front/editor-meetings.ts';
 import { eventText } from '../../../src/dav/testing/dav-world.ts';
 import { STORAGE_GROUPS } from '../world/names.ts';
 import { type EventText, linesOf, type Part, setLines, stamp, textOf, timeAt } from './calendar-text.ts';
@@ -38,7 +39,11 @@ function editing(
     if (!known || !event || !done) return;
     stage.transcript.push(`${who}: ${step.uid} ${done}`);
     if (step.kind !== 'retitle') known.answers.clear();
-    await stage.call('put', { ...event.target, name: event.name, text: event.text.print() });
+    await stage.call('put', {
+      ...(await stage.acting(event.target, step)),
+      name: event.name,
+      text: event.text.print(),
+    });
   };
 }
 
@@ -57,7 +62,8 @@ function toggleExclusion(text: EventText, master: Part, day: number, mayReturn: 
 }
 
 const organiserActions = {
-  async invite(stage, { uid, who, parties, hour, day, isOn }) {
+  async invite(stage, step) {
+    const { uid, who, parties, hour, day, isOn } = step;
     const organiser = stage.meetings.get(uid)?.organiser ?? who;
     if (!stage.find(organiser) || (await stage.eventsOf(organiser)).has(uid)) return;
     if (stage.old.has(uid)) return;
@@ -75,12 +81,11 @@ const organiserActions = {
       beganAlone: stage.isHubCutOff,
     });
     const lines = [`DTSTART:${stamp(timeAt(0, hour))}`, 'DURATION:PT1H', 'SUMMARY:first', ...rule];
-    const people = [`ORGANIZER:mailto:${organiser}`, ...attendeeLines(attendees).map((each) => `ATTENDEE${each}`)];
-    await stage.call('put', {
-      ...stage.target(organiser),
-      name: `${uid}.ics`,
-      text: eventText(uid, ...lines, ...people),
-    });
+    const target = await stage.acting(stage.target(organiser), step);
+    const named = step.assistant?.namesHerself ? target.user.address : organiser;
+    const people = [`ORGANIZER:mailto:${named}`, ...attendeeLines(attendees).map((each) => `ATTENDEE${each}`)];
+    const request = { ...target, name: `${uid}.ics`, text: eventText(uid, ...lines, ...people) };
+    await putFromClient(stage, request, stage.world.clock.wallMs());
   },
   move: editing(true, (text, master, { hour }) => {
     if (text.startMs === timeAt(0, hour)) return undefined;
@@ -124,7 +129,7 @@ const organiserActions = {
     for (const part of parts) setLines(part, 'STATUS', [`:${status}`]);
     return `is ${status}`;
   }),
-  delete: (stage, step) => deleteEvent(stage, stage.meetings.get(step.uid)?.organiser, step.uid),
+  delete: (stage, step) => deleteEvent(stage, stage.meetings.get(step.uid)?.organiser, step),
   async deleteCalendar(stage, { uid }) {
     const known = stage.meetings.get(uid);
     const event = known && (await stage.eventsOf(known.organiser)).get(uid);
@@ -141,23 +146,25 @@ const organiserActions = {
   },
 } satisfies Partial<Record<Kind, Action>>;
 
-async function deleteEvent(stage: Stage, who: string | undefined, uid: string): Promise<void> {
+async function deleteEvent(stage: Stage, who: string | undefined, step: Step): Promise<void> {
+  const { uid } = step;
   const event = who && (await stage.eventsOf(who)).get(uid);
   if (!event) return;
   stage.transcript.push(`${who}: ${uid} is deleted`);
   stage.meetings.get(uid)?.answers.clear();
   stage.meetings.get(uid)?.mayLack.add(who);
-  await stage.call('remove', { ...event.target, name: event.name });
+  await stage.call('remove', { ...(await stage.acting(event.target, step)), name: event.name });
 }
 
-async function respond(stage: Stage, { uid, who, answer, day }: Step, isForOne: boolean): Promise<void> {
+async function respond(stage: Stage, step: Step, isForOne: boolean): Promise<void> {
+  const { uid, who, answer, day } = step;
   const known = stage.meetings.get(uid);
   const event = known && who !== known.organiser && (await stage.eventsOf(who)).get(uid);
   const recurrenceIdMs = event && isForOne && event.text.series.length > 1 ? event.text.series[day] : undefined;
   if (!event || (isForOne && recurrenceIdMs === undefined)) return;
   stage.transcript.push(`${who}: ${uid} ${isForOne ? `day ${day} ` : ''}is ${answer}`);
   known.answers.delete(who);
-  await stage.call('respond', { ...event.target, uid, answer, recurrenceIdMs });
+  await stage.call('respond', { ...(await stage.acting(event.target, step)), uid, answer, recurrenceIdMs });
   const isSeries = !isForOne && event.text.master && textOf(event.text.master, 'STATUS') !== 'CANCELLED';
   if (isSeries && stage.isQuiet && stage.find(known.organiser) && PEOPLE.includes(who)) known.answers.set(who, answer);
 }
@@ -166,7 +173,7 @@ const attendeeActions = {
   answer: (stage, step) => respond(stage, step, false),
   answerOccurrence: (stage, step) => respond(stage, step, true),
   deleteOccurrence: editing(false, (text, master, { day }) => toggleExclusion(text, master, day, false)),
-  deleteCopy: (stage, { who, uid }) => deleteEvent(stage, who, uid),
+  deleteCopy: (stage, step) => deleteEvent(stage, step.who, step),
 } satisfies Partial<Record<Kind, Action>>;
 
 /** Only for a mailbox that exists. */

@@ -5,7 +5,7 @@ import { withOldServer } from '../start-meetings.ts';
 import { OPERATOR, STORAGE_GROUPS } from '../world/names.ts';
 import { World } from '../world/world.ts';
 import { EventText } from './calendar-text.ts';
-import { PEOPLE, ROOMS, TEAM } from './steps.ts';
+import { PEOPLE, ROOMS, type Step, TEAM } from './steps.ts';
 
 /** Each takes a minute, and a check waits ten for a removal that was undone at once. */
 const MAX_ROUNDS = 15;
@@ -96,6 +96,22 @@ export class Stage {
   target(address: string, collection: { kind: 'calendar'; name: string } = DEFAULT_CALENDAR) {
     const guid = this.find(address)?.guid ?? '';
     return { user: { guid, address }, owner: guid, collection };
+  }
+
+  /** The target for the step's assistant, who is given access if she lacks it. Otherwise the owner acts herself. */
+  async acting(target: ReturnType<Stage['target']>, { assistant }: Step): Promise<typeof target> {
+    const [owner, { user }] = [target.user.address, this.target(assistant?.address ?? '')];
+    if (!assistant || !user.guid || user.address === owner || target.collection.name !== DEFAULT_CALENDAR.name)
+      return target;
+    const { collections } = await this.call('home', { ...target, user });
+    const grant = { Identity: owner, User: user.address };
+    const share = { ...grant, Identity: `${owner}:/Calendar`, AccessRights: 'Editor' };
+    if (!collections.some(({ kind, name }) => kind === 'calendar' && name === DEFAULT_CALENDAR.name))
+      await (assistant.isDelegate
+        ? this.run('Add-MailboxPermission', grant)
+        : this.run('Add-MailboxFolderPermission', share));
+    this.transcript.push(`  by ${user.address}`);
+    return { ...target, user };
   }
 
   readonly call: DavClient['call'] = (name, request) => this.world.finish(this.world.dav.call(name, request));

@@ -28,6 +28,8 @@ export interface Step {
   readonly isOn: boolean;
   /** False: the next step follows before the mail of this one has arrived. */
   readonly settles: boolean;
+  /** Acts for the calendar's owner, with a share or with full access. Her client may name her as the organiser. */
+  readonly assistant?: { readonly address: string; readonly isDelegate: boolean; readonly namesHerself: boolean };
 }
 
 const WEIGHTS = {
@@ -65,6 +67,7 @@ export type Kind = keyof typeof WEIGHTS | 'planOld' | 'updateOld' | 'importMailb
 
 /** Lower seeds keep the sequences with which they have found faults. */
 export const FIRST_SEED_WITH_IMPORTS = 7_500_000;
+export const FIRST_SEED_WITH_ASSISTANTS = 100_000_000;
 
 /** Each sequence leaves some kinds out and favours others, so that rare combinations come up. */
 export function drawSteps(seed: number): Step[] {
@@ -89,6 +92,8 @@ export function drawSteps(seed: number): Step[] {
     answer: oneOf(['ACCEPTED', 'ACCEPTED', 'TENTATIVE', 'DECLINED'] as const),
     isOn: chance(70),
     settles: chance(70),
+    ...(seed >= FIRST_SEED_WITH_ASSISTANTS &&
+      chance(40) && { assistant: { address: oneOf(PEOPLE), isDelegate: chance(50), namesHerself: chance(70) } }),
   });
   if (seed >= FIRST_SEED_WITH_IMPORTS && chance(60)) {
     const moving = (): Kind => oneOf(['importMailbox', 'importMailbox', 'importMailbox', 'updateOld']);

@@ -1,5 +1,6 @@
 /** MOVE and COPY of an object (RFC 4918 9.8 and 9.9). */
 import { Problem } from '../../../../base/problem.ts';
+import { putFromClient } from '../../../../dav/front/editor-meetings.ts';
 import { conditionsOf, type DavResponse, type Exchange, headerOf, quotedTag } from '../exchange.ts';
 import { badRequest, notPermitted } from '../refusals.ts';
 import { resourceAt, targetAt, withGuid } from '../resources.ts';
@@ -30,7 +31,8 @@ export async function moveOrCopy(exchange: Exchange): Promise<DavResponse> {
   const matches = (etags: readonly string[]): boolean => etags.includes('*') || etags.includes(object.etag);
   if ((conditions.ifMatch && !matches(conditions.ifMatch)) || matches(conditions.ifNoneMatch ?? []))
     throw new Problem('PreconditionFailed', 'Cannot copy the object: another client has changed it. Load it again.');
-  const put = dav.call('put', { ...to, name, text: object.text ?? '', ifNoneMatch: mayOverwrite ? undefined : ['*'] });
+  const request = { ...to, name, text: object.text ?? '', ifNoneMatch: mayOverwrite ? undefined : ['*'] };
+  const put = isMove ? putFromClient(dav, request, exchange.clock.wallMs()) : dav.call('put', request);
   const { status, scheduleTag } = await written(destination, put);
   // No single record can change two mailboxes. After a failure here, the object is in both.
   if (from) await dav.call('remove', { ...from, ifMatch: [object.etag] });

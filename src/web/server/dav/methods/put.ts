@@ -1,5 +1,6 @@
 /** PUT (RFC 4791 5.3.2, RFC 6352 6.3.2), and the response to any write of an object. */
 import { isProblem, Problem } from '../../../../base/problem.ts';
+import { putFromClient } from '../../../../dav/front/editor-meetings.ts';
 import type { WriteResult } from '../../../../dav/protocol.ts';
 import { conditionsOf, type DavResponse, type Exchange, headerOf, quotedTag, readData } from '../exchange.ts';
 import { badRequest, Refusal } from '../refusals.ts';
@@ -13,7 +14,10 @@ export async function put(exchange: Exchange): Promise<DavResponse> {
   if (headerOf(exchange, 'content-range') !== undefined) throw badRequest('an object cannot be written in parts');
   const text = await readData(exchange, path.area === 'addressbooks' ? 'address' : 'calendar');
   const request = { ...targetAt(exchange, path), ...conditionsOf(exchange), name, text, mayMove: true };
-  const { status, etag, scheduleTag, isRewritten } = await written(path, dav.call('put', request));
+  const { status, etag, scheduleTag, isRewritten } = await written(
+    path,
+    putFromClient(dav, request, exchange.clock.wallMs()),
+  );
   return {
     status,
     headers: { etag: isRewritten ? undefined : quotedTag(etag), 'schedule-tag': quotedTag(scheduleTag) },
