@@ -51,7 +51,7 @@ export function occurrenceAt(
 }
 
 /** DTSTART and the end of an occurrence whose floating zone is UTC, in the form of its component. */
-function spanProperties({ component, startMs, endMs }: Occurrence, root: ICAL.Component): JcalProperty[] {
+export function spanProperties({ component, startMs, endMs }: Occurrence, root: ICAL.Component): JcalProperty[] {
   const source = jcalOf(component);
   const endName = endNameOf(source);
   const [start, end, duration] = ['dtstart', endName, 'duration'].map((name) => propertyOf(source, name));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseCalendarObject } from '../calendar-object.ts';
 import { busyPeriods } from '../free-busy.ts';
+import { occurrences } from '../occurrences.ts';
 import { splitCalendarFile } from './ics-file.ts';
 import { type PublishedView, printPublished } from './published-event.ts';
 
@@ -98,7 +99,7 @@ test('published event: private parts of a series: hide themselves, and the overr
     'Late',
   ]);
   assert.deepEqual(summaries([...WEEKLY, ...secret], repeated), ['Private', 'Private']);
-  assert.deepEqual(summaries(master, onward('08', ...secret), repeated), ['Private', 'Private', 'Private']);
+  assert.deepEqual(summaries(master, onward('08', ...secret), repeated), Array(6).fill('Private'));
   assert.deepEqual(summaries(override('08', ...secret), repeated), ['Private', 'Private']);
 });
 
@@ -126,6 +127,48 @@ test('published event: free/busy of series with free, cancelled and declined par
   }
   assert.match(published('freeBusy', WEEKLY, override('08', 'STATUS:CANCELLED')), /^RRULE:FREQ=WEEKLY;COUNT=6/m);
   assert.match(published('freeBusy', [START, ...answered('NEEDS-ACTION')]), /^SUMMARY:Tentative/m);
+});
+
+const datesIn = (...objects: ReturnType<typeof objectOf>[]) =>
+  objects
+    .flatMap((object) => occurrences(object, { startMs: 0, endMs: YEAR.endMs }))
+    .map(({ startMs, endMs, isAllDay, component }) =>
+      [startMs, endMs, isAllDay, component.getFirstPropertyValue('summary')].join(),
+    )
+    .sort();
+const objectsIn = (text: string) =>
+  [...splitCalendarFile(text)].flatMap((item) => (item.kind === 'object' ? parseCalendarObject(item.text) : []));
+
+test('published event: forms that Outlook or Google misread: become single events with the same dates', () => {
+  const listed = [
+    'RDATE;TZID=Europe/Berlin:20270308T090000,20270315T090000',
+    'RDATE;VALUE=PERIOD:20190401T070000Z/PT3H',
+  ];
+  for (const events of [
+    [[...EVERYTHING.slice(0, 2), 'DURATION:PT1H', ...listed]],
+    [[START, 'DURATION:PT1H', ...listed, 'EXDATE:20270315T080000Z'], override('08', 'SUMMARY:Late')],
+    [['DTSTART;VALUE=DATE:20270301', 'RDATE;VALUE=DATE:20270310']],
+    [['DTSTART:20270301T090000', 'DTEND:20270301T100000', 'RDATE:20270310T120000']],
+    [[...WEEKLY, 'SUMMARY:Team'], onward('15', 'SUMMARY:Later'), override('22', 'SUMMARY:Once')],
+    [[START, 'DURATION:PT1H', 'RRULE:FREQ=WEEKLY'], onward('08'), onward('22', 'SUMMARY:Last')],
+  ]) {
+    const text = published('full', ...events);
+    assert.doesNotMatch(text.replace(/BEGIN:VTIMEZONE.*END:VTIMEZONE/s, ''), /RDATE|RANGE|RECURRENCE-ID|hidden/);
+    assert.deepEqual(datesIn(...objectsIn(text)), datesIn(objectOf(...events)));
+  }
+  assert.match(published('full', [...WEEKLY, ...listed]), /^RRULE:FREQ=WEEKLY;COUNT=6/m);
+});
+
+test('published event: a long or large series of such a form: has its coming dates, in a bounded file', () => {
+  const large = [`DESCRIPTION:${'x'.repeat(200_000)}`, 'SUMMARY:Daily'];
+  const since = (year: number) => [`DTSTART;TZID=Europe/Berlin:${year}0301T090000`, 'RRULE:FREQ=DAILY', ...large];
+  for (const year of [2020, 1980]) {
+    const text = published('full', since(year), onward('08', ...large));
+    assert.ok(text.length < 2_000_000);
+    const starts = text.match(/(?<=^DTSTART;TZID=Europe\/Berlin:)\d{8}/gm) ?? [];
+    assert.equal(text.match(/^SUMMARY:Daily/gm)?.length, starts.length);
+    assert.deepEqual([starts[0], starts.includes('20271231'), starts.length <= 500], ['20261201', true, true]);
+  }
 });
 
 test('published event: zones without a VTIMEZONE: get one, or the time becomes floating', () => {

@@ -6,10 +6,12 @@ import { hash } from 'node:crypto';
 import type ICAL from 'ical.js';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { DAY_MS, MIB } from '../../base/units.ts';
+import { unlessTooMany } from '../budget.ts';
 import type { CalendarObject } from '../calendar-object.ts';
 import { CALENDAR_HEADER, printJcal, printProperties, wrap } from '../content-lines.ts';
-import { busyPeriods, busyTypeOf, ownAddressSet } from '../free-busy.ts';
+import { busyTypeOf, ownAddressSet } from '../free-busy.ts';
 import { type Jcal, type JcalProperty, jcalOf, parameterOf, propertyOf, textOf } from '../jcal.ts';
+import { occurrences, SPAN_PROPERTIES, spanProperties } from '../occurrences.ts';
 import { visibleProperties, visibleZone } from '../privacy.ts';
 import { Series } from '../series.ts';
 import { isPrivate } from '../summary.ts';
@@ -25,7 +27,6 @@ export interface PublishedView {
   /** The DTSTAMP of an event that has none. */
   readonly modifiedMs: number;
   readonly nowMs: number;
-  readonly floatingZone?: string | undefined;
 }
 
 const DETAILS = new Set([
@@ -49,7 +50,16 @@ const DETAIL_PARAMETERS = /^(cn|role|partstat|cutype|language|label|feature|fmtt
 const RECURRENCE = ['recurrence-id', 'rrule', 'rdate', 'exdate'];
 const BUSY_LABELS = { BUSY: 'Busy', 'BUSY-TENTATIVE': 'Tentative', 'BUSY-UNAVAILABLE': 'Away' };
 /** The limits for a series that has to be listed occurrence by occurrence. */
-const expansion = { pastMs: 31 * DAY_MS, futureMs: 366 * DAY_MS, periods: 500 };
+const expansion = {
+  events: 500,
+  pastMs: 31 * DAY_MS,
+  futureMs: 5 * 366 * DAY_MS,
+  /** For a series that has too many occurrences in `futureMs`. */
+  nearFutureMs: 366 * DAY_MS,
+  /** Each event repeats the details. Beyond this total, the events have only their short properties. */
+  detailCharacters: MIB,
+  shortCharacters: 200,
+};
 /** Printed VTIMEZONEs by TZID. Most events of a calendar share one, and it is larger than the event. */
 const printedZones = new BoundedMap<string, string>(MIB, { weightOf: ({ length }) => length });
 
@@ -95,7 +105,9 @@ class PublishedEvent {
     const { master, overrides } = this.#object;
     const isShown = (each: ICAL.Component): boolean =>
       this.#view.detail === 'full' || busyTypeOf(jcalOf(each), this.#own) !== undefined;
-    if (this.#governing.length > 1 && !this.#governing.every(isShown)) return this.#expanded();
+    const { rules, dates } = this.#series;
+    // Google does not know RANGE=THISANDFUTURE, and Outlook drops an event that has RDATE but no RRULE.
+    if (this.#governing.length > 1 || (rules.length === 0 && dates.length > 1)) return this.#expanded(isShown);
     const shown = overrides.filter(isShown);
     // Outlook and Google drop an override whose series they do not have.
     if (master === undefined || !isShown(master)) return shown.map((each) => this.#standalone(each));
@@ -117,17 +129,25 @@ class PublishedEvent {
     return this.#event(`${this.#uid}-${this.#idOf(override)}`, without(this.#properties(override), RECURRENCE));
   }
 
-  /**
-   * Lists the busy periods as single events. No rule can describe a series that is free or declined only from one
-   * occurrence on, or only until then.
-   */
-  #expanded(): Jcal[] {
-    const { nowMs } = this.#view;
-    const range = { startMs: nowMs - expansion.pastMs, endMs: nowMs + expansion.futureMs };
-    const periods = busyPeriods(this.#object, range, this.#view).slice(0, expansion.periods);
-    return periods.map(({ startMs, endMs, type }) => {
-      const times = [utcProperty('dtstart', startMs), utcProperty('dtend', endMs)];
-      return this.#event(`${this.#uid}-${startMs}`, [...times, text('summary', BUSY_LABELS[type])]);
+  /** Lists the occurrences as single events. */
+  #expanded(isShown: (component: ICAL.Component) => boolean): Jcal[] {
+    const forms = new Map<ICAL.Component, { all: JcalProperty[]; short: JcalProperty[]; characters: number }>();
+    const formsOf = (component: ICAL.Component) => {
+      const all = without(this.#properties(component), [...RECURRENCE, ...SPAN_PROPERTIES]);
+      const short = uniqueByName(all.filter((each) => JSON.stringify(each).length <= expansion.shortCharacters));
+      return { all, short: without(short, ['attendee']), characters: JSON.stringify(all).length };
+    };
+    let left = expansion.detailCharacters;
+    return listedOccurrences(this.#object, this.#view.nowMs, isShown).map((occurrence) => {
+      const { component, recurrenceIdMs } = occurrence;
+      const form = forms.get(component) ?? formsOf(component);
+      forms.set(component, form);
+      const details = left > 0 ? form.all : form.short;
+      left -= form.characters;
+      const times = spanProperties(occurrence, this.#object.root).map(([name, { tzid }, ...rest]) =>
+        this.#resolved([name, tzid === undefined ? {} : { tzid }, ...rest]),
+      );
+      return this.#event(`${this.#uid}-${recurrenceIdMs}`, [...times, ...details]);
     });
   }
 
@@ -159,6 +179,21 @@ class PublishedEvent {
     const [name, { tzid, ...others }, ...rest] = property;
     return tzid === undefined || resolveZone(String(tzid), this.#object.root) ? property : [name, others, ...rest];
   }
+}
+
+/** If there are too many, those from the recent past on have priority. */
+function listedOccurrences(object: CalendarObject, nowMs: number, isShown: (component: ICAL.Component) => boolean) {
+  const sinceMs = nowMs - expansion.pastMs;
+  const all = unlessTooMany(
+    () => occurrences(object, { startMs: Number.NEGATIVE_INFINITY, endMs: nowMs + expansion.futureMs }),
+    () => occurrences(object, { startMs: sinceMs, endMs: nowMs + expansion.nearFutureMs }),
+  ).filter(({ component }) => isShown(component));
+  const older = all.findLastIndex(({ startMs }) => startMs < sinceMs) + 1;
+  return all.slice(0, older + expansion.events).slice(-expansion.events);
+}
+
+function uniqueByName(properties: readonly JcalProperty[]): JcalProperty[] {
+  return [...new Map(properties.map((each) => [each[0], each])).values()];
 }
 
 function withAllowedParameters([name, parameters, ...rest]: JcalProperty): JcalProperty {

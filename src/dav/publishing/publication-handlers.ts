@@ -64,8 +64,7 @@ export const publicationHandlers = {
       // The event has changed. The front end continues from here, and gets its new version at the end.
       if (!index.isCurrent(entry)) return { events, next: entry.messageUid };
       const ownAddresses = [context.owner.address, ...context.owner.aliases, entry.scheduling?.['self'] ?? []].flat();
-      const floatingZone = collection.properties['zoneName'];
-      const text = publishedText(index, entry, { detail, salt, nowMs, ownAddresses, floatingZone });
+      const text = publishedText(index, entry, { detail, salt, nowMs, ownAddresses });
       if (text !== undefined) events.push({ id: hash('sha256', entry.uid, 'base64'), text });
       characters += text?.length ?? 0;
       if (characters >= davLimits.pageBytes || served.clock.monotonicMs() >= endMs)
