@@ -64,6 +64,35 @@ test('rooms: series, all-day and floating times: none overlaps, even beyond the 
   assert.deepEqual(await answersOf(ANNA, 'm0'), [DECLINED], 'the occurrence that came back is taken');
 });
 
+test('rooms: no manager has set a zone: a day is that of the zone in which the room is booked', async (t) => {
+  const inZone = (tzid: string, time: string) => [`DTSTART;TZID=${tzid}:202702${time}0000`, 'DURATION:PT1H'];
+  const allDay = (day: string) => [`DTSTART;VALUE=DATE:202702${day}`];
+  for (const [tzid, hour, nextDay] of [
+    ['Australia/Sydney', '09', 1],
+    ['"Pacific Standard Time"', '20', -1],
+  ] as const) {
+    const { put, answersOf, call, targetOf } = await startMeetings(t);
+    const cases = [
+      [ACCEPTED, ...allDay('10')],
+      [DECLINED, ...inZone(tzid, `10T${hour}`)],
+      [ACCEPTED, ...inZone(tzid, `${String(10 + nextDay).padStart(2, '0')}T${hour}`)],
+      [ACCEPTED, ...inZone(tzid, `20T${hour}`)],
+      [DECLINED, ...allDay('20')],
+      [ACCEPTED, ...allDay(String(20 - nextDay))],
+      // A visitor's zone does not move the room.
+      [DECLINED, ...inZone('Europe/London', nextDay > 0 ? '09T22' : '11T04')],
+    ];
+    for (const [index, [answer, ...lines]] of cases.entries()) {
+      await put(ANNA, meetingText(`m${index}`, ANNA, [ROOM], ...lines));
+      assert.deepEqual(await answersOf(ANNA, `m${index}`), [answer], lines.join(' '));
+    }
+    const range = { startMs: Date.UTC(2027, 1, 10, 12), endMs: Date.UTC(2027, 1, 11, 12) };
+    const { collection: _, ...access } = targetOf(ANNA, ROOM);
+    const [day] = await call('freeBusy', { ...access, range });
+    assert.equal(day?.endMs, nextDay > 0 ? Date.UTC(2027, 1, 10, 13) : Date.UTC(2027, 1, 11, 8));
+  }
+});
+
 test('rooms: a manager writes, moves and imports: a second booking is refused', async (t) => {
   const { run, put, call, targetOf, answersOf, textOf } = await startMeetings(t);
   await run('Add-MailboxPermission', { Identity: ROOM, User: BO });

@@ -10,6 +10,7 @@ import { addressOf, linesOf } from '../../calendar/scheduling/parts.ts';
 import { isScheduled } from '../../mail/collection-names.ts';
 import { type Handlers, MailboxContext, type OpenCollection, openMailbox } from '../service/context.ts';
 import { schedulingLimits as limits } from './limits.ts';
+import { roomZone } from './room-zone.ts';
 
 export const freeBusyHandlers = {
   async freeBusy(served, { range, collection, ...access }) {
@@ -58,6 +59,8 @@ export async function* busyEvents(
   const own = [context.owner.address, ...context.owner.aliases];
   let parsed = 0;
   for (const calendar of calendars) {
+    const floatingZone =
+      context.owner.type === 'room' ? await roomZone(context, calendar) : calendar.properties['zoneName'];
     const index = await context.index(calendar);
     for (const entry of index?.entries(0, range) ?? []) {
       const { summary, uid, scheduling } = entry;
@@ -73,7 +76,7 @@ export async function* busyEvents(
       // `busyPeriods` sees only unpacked lines.
       const wanted = new Set(ownAddresses.map(addressOf));
       for (const part of event.components) linesOf(jcalOf(part), (address) => wanted.has(address));
-      const periods = busyPeriods(event, range, { floatingZone: calendar.properties['zoneName'], ownAddresses });
+      const periods = busyPeriods(event, range, { floatingZone, ownAddresses });
       yield { calendar, entry, event, periods };
     }
   }

@@ -6,6 +6,8 @@ export const schedulingLimits = {
   /** The events that one search for busy time may parse, and the periods that it may find. */
   parsedEvents: 20_000,
   busyPeriods: 100_000,
+  /** The bookings that tell a room's time zone: the oldest of those that are recent or ahead, if they are small. */
+  roomZone: { bookings: 50, pastMs: 90 * DAY_MS, bookingBytes: 32 * KIB },
   /** What a hub accepts for one message (transport/limits.ts). */
   recipientsPerMail: 100,
   /** All mails that one change causes. */

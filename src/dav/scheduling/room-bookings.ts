@@ -1,6 +1,6 @@
 /** Keeps a room from being booked twice. The callers hold the mailbox's `writers` lock until they have written. */
 import { isProblem, Problem } from '../../base/problem.ts';
-import { type Jcal, keywordOf } from '../../calendar/jcal.ts';
+import { type Jcal, keywordOf, parameterOf, propertyOf } from '../../calendar/jcal.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
 import { answerIn, isCancelled, setAnswer, setText } from '../../calendar/scheduling/parts.ts';
 import { bookingRange, refusedParts } from '../../calendar/scheduling/room.ts';
@@ -8,6 +8,7 @@ import { type CollectionName, isScheduled } from '../../mail/collection-names.ts
 import type { NewObject } from '../../store/collections/object-message.ts';
 import { MailboxContext, type OpenCollection, type Served } from '../service/context.ts';
 import { busyTime, calendarsOf } from './busy-time.ts';
+import { roomZone } from './room-zone.ts';
 
 const NOT_BOOKED = 'The room is not booked: ';
 
@@ -72,16 +73,16 @@ export function makeOpaque(parts: Iterable<Jcal>): void {
   for (const part of parts) setText(part, 'transp', 'OPAQUE');
 }
 
-async function refusals(
-  context: MailboxContext,
-  { properties }: OpenCollection,
-  meeting: Meeting,
-  parts: readonly Jcal[],
-) {
+async function refusals(context: MailboxContext, collection: OpenCollection, meeting: Meeting, parts: readonly Jcal[]) {
   const nowMs = context.served.clock.wallMs();
   try {
-    const busy = await busyTime(context, calendarsOf(context), bookingRange(meeting, nowMs), meeting.object.uid);
-    return refusedParts(meeting, parts, { nowMs, zoneName: properties['zoneName'], busy });
+    const zoneName = await roomZone(context, collection, parameterOf(propertyOf(meeting.main, 'dtstart'), 'tzid'));
+    const calendars = calendarsOf(context).map((each) => ({
+      ...each,
+      properties: { zoneName: zoneName ?? 'UTC', ...each.properties },
+    }));
+    const busy = await busyTime(context, calendars, bookingRange(meeting, nowMs), meeting.object.uid);
+    return refusedParts(meeting, parts, { nowMs, zoneName, busy });
   } catch (error) {
     if (!isProblem(error, 'number-of-matches-within-limits')) throw error;
     return new Map(parts.map((part) => [part, 'it has too many other bookings in that period']));
