@@ -291,6 +291,31 @@ test("meetings: restored into another user's mailbox: that user is not their org
   assert.deepEqual([subjectsOf(CY), subjectsOf(BO, 'Sent')], before);
 });
 
+test("meetings: the organiser's mailbox is created again: only a restore from the old one lets her change them", async (t) => {
+  for (const isRestored of [true, false]) {
+    const { world, run, put, edit, remove, settle, textOf, objectsOf } = await startMeetings(t);
+    for (const uid of ['moved', 'deleted'])
+      await put(ANNA, meetingText(uid, ANNA, uid === 'moved' ? [BO, CY] : [BO, CY, ROOM]));
+    const texts = [await textOf(ANNA, 'moved'), await textOf(ANNA, 'deleted')];
+    const [{ Guid } = {}] = await run('Get-Mailbox', { Identity: ANNA });
+    world.cluster.backups.set('/backup', [...world.cluster.hosted(GROUP).log]);
+    await run('Remove-Mailbox', { Identity: ANNA });
+    await run('New-Mailbox', { Identity: ANNA, Password: 'a-long-password' });
+    if (isRestored) await run('Restore-Mailbox', { Identity: ANNA, Path: '/backup', SourceMailbox: Guid });
+    else for (const text of texts) await put(ANNA, text);
+    await remove(ANNA, 'deleted');
+    await edit(ANNA, 'moved', 'T090000Z', 'T110000Z');
+    await edit(ANNA, 'moved', 'SUMMARY:', 'SUMMARY:New ');
+    await settle();
+    for (const user of [BO, CY]) {
+      assert.equal(/SUMMARY:New /.test(await textOf(user, 'moved')), isRestored);
+      assert.equal(/DTSTART:\d+T110000Z/.test(await textOf(user, 'moved')), isRestored);
+      assert.equal(/STATUS:CANCELLED/.test(await textOf(user, 'deleted')), isRestored);
+    }
+    assert.equal((await objectsOf(ROOM)).length, isRestored ? 0 : 1);
+  }
+});
+
 test('meetings: an invitation that is still pending: is applied after a move, and not again by a restore', async (t) => {
   const { world, run, put, remove, settle, textOf } = await startMeetings(t);
   const source = world.cluster.hosted(GROUP);

@@ -28,6 +28,8 @@ const question = v.object({
   /** The DTSTAMP of the attendee's last reply, and all her answers. */
   stampMs: count,
   answers,
+  /** Her copy remembers another mailbox as its organiser, which is gone. */
+  seeksHeir: v.optional(v.boolean()),
 });
 export type Question = Checked<typeof question>;
 
@@ -46,6 +48,8 @@ const finding = v.variant('state', [
   v.object({ state: v.picklist(['cancelled', 'unlisted', 'foreign']) }),
   /** `absent`: the mailbox knows no such meeting. `gone`: the mailbox no longer exists. */
   v.object({ state: v.picklist(['absent', 'gone']) }),
+  /** Only for `seeksHeir`: an administrator has restored the organiser's meeting into this mailbox. */
+  v.object({ state: v.literal('heir') }),
 ]);
 export type Finding = Checked<typeof finding>;
 

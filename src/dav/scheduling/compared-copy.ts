@@ -34,7 +34,16 @@ import { MeetingMemory, roleIn } from './meeting-memory.ts';
 import { organiserHandlers } from './organiser-handlers.ts';
 import { identify, mailsOf } from './outgoing-mails.ts';
 import { decideBooking, heldParts } from './room-bookings.ts';
-import { endedWithUid, keepEnded, meetingObject, type Place, placesOf, readMeeting } from './stored-meetings.ts';
+import {
+  editMeeting,
+  endedWithUid,
+  findMeeting,
+  keepEnded,
+  meetingObject,
+  type Place,
+  placesOf,
+  readMeeting,
+} from './stored-meetings.ts';
 
 interface Copy {
   /** Undefined if only an outline is left, or nothing. */
@@ -50,6 +59,7 @@ export async function compareCopy(served: Served, check: CheckOf<'copy'>): Promi
   if (asked === undefined) return;
   await served.store.settled();
   const finding = await ask(served, asked.question);
+  if (finding.state === 'gone' && (await passToHeir(served, check, asked))) return await compareCopy(served, check);
   await asOwner(served, check.guid, async (context) => {
     const copy = await findCopy(context, check, asked);
     if (copy === undefined) return;
@@ -61,6 +71,24 @@ export async function compareCopy(served: Served, check: CheckOf<'copy'>): Promi
     const isSilent = isAsImported || copy.memory.isAsImported;
     if (state && (isSilent || copy.memory.source) && (await joinImported(context, copy, state, isAsImported))) return;
     if (state !== undefined || isOff(finding, copy, check)) await adopt(context, copy, state, isSilent);
+  });
+}
+
+/**
+ * If a removed organiser's mailbox was restored into a new one with her address, the attendee's copy follows that. The
+ * address alone gives its next owner no right. Returns true if the copy has a new organiser.
+ */
+async function passToHeir(served: Served, check: CheckOf<'copy'>, asked: Copy): Promise<boolean> {
+  const { organiser: heir } = check;
+  if (heir === undefined || heir === asked.question.owner || asked.place === undefined) return false;
+  const { state } = await ask(served, { ...asked.question, owner: heir, answers: [], seeksHeir: true });
+  if (state !== 'heir') return false;
+  return await asOwner(served, check.guid, async (context) => {
+    const stored = await findMeeting(context, check.uid);
+    const { organiser, owner } = asked.question;
+    if (stored?.meeting.organiser !== organiser || stored.memory.identityOf(organiser) !== owner) return false;
+    await editMeeting(context, stored, 'nothing', () => stored.memory.remember(organiser, heir));
+    return true;
   });
 }
 

@@ -29,6 +29,8 @@ export class MeetingMemory {
   tag: string | undefined;
   /** The owner's address in the meeting. It may no longer be one of hers. */
   self: string | undefined;
+  /** `self` in the other mailbox from which an administrator has restored the meeting. */
+  readonly formerSelf: string | undefined;
   /** An outsider's invitation that the user has neither answered nor changed. */
   isUntouched: boolean;
   /** A hash of the place from which a client's PUT has moved it (taken-copies.ts). */
@@ -52,6 +54,7 @@ export class MeetingMemory {
     const {
       tag = entry?.etag,
       self,
+      formerSelf,
       untouched,
       movedFrom,
       invited,
@@ -64,6 +67,7 @@ export class MeetingMemory {
     } = entry?.scheduling ?? {};
     this.tag = tag;
     this.self = self;
+    this.formerSelf = formerSelf;
     this.isUntouched = untouched !== undefined;
     this.movedFrom = movedFrom;
     this.invited = invited;
@@ -153,6 +157,7 @@ export class MeetingMemory {
     const all = {
       tag: this.tag,
       self: this.self,
+      formerSelf: this.formerSelf,
       untouched: this.isUntouched && 'true',
       movedFrom: this.movedFrom,
       invited: this.invited,

@@ -22,8 +22,13 @@ export const organiserHandlers = {
 async function respondTo(context: MailboxContext, question: Question): Promise<Finding> {
   const { uid, user, self, answers, stampMs } = question;
   const stored = await findMeeting(context, uid);
+  const ended = stored?.role.isOrganiser ? [] : await endedWithUid(context, uid);
+  const own = stored?.role.isOrganiser
+    ? [stored]
+    : ended.filter(({ meeting, memory }) => memory.self === meeting.organiser);
+  if (question.seeksHeir)
+    return { state: own.some(({ memory }) => memory.formerSelf === question.organiser) ? 'heir' : 'absent' };
   if (!stored?.role.isOrganiser) {
-    const own = (await endedWithUid(context, uid)).filter(({ meeting, memory }) => memory.self === meeting.organiser);
     const sequences = own.flatMap(({ meeting }) => [...meeting.parts.values()].map(sequenceOf));
     return own.length === 0 ? { state: 'absent' } : { state: 'ended', sequence: Math.max(...sequences) };
   }

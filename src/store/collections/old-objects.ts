@@ -38,7 +38,7 @@ export interface ObjectMerge {
   readonly collection: CollectionName;
   /** They are used only if the collection has to be created. */
   readonly properties: CollectionProperties;
-  /** The objects were another mailbox's, so they forget under which address its owner took part in a meeting. */
+  /** The objects were another mailbox's, so the address under which its owner took part in a meeting is a former one. */
   readonly isForeign?: boolean | undefined;
   /** They were chosen from the deleted items, and do not come from a backup. */
   readonly isUndeleted?: boolean | undefined;
@@ -79,7 +79,8 @@ export function mergeObjects(parts: CollectionParts, mailboxId: number, merge: O
       let { name } = object;
       while (writes.has(name) || own?.get(name)) name = `${etagOf(name)}.${object.summary ? 'ics' : 'vcf'}`;
       added.add(object.uid);
-      const { self: _, ...scheduling } = object.scheduling ?? {};
+      const { self, ...others } = object.scheduling ?? {};
+      const scheduling = { ...others, ...(self && { formerSelf: self }) };
       const next = merge.isForeign && object.scheduling ? { ...object, scheduling } : object;
       writes.set(name, { name, previous: undefined, next, at });
       return 'written';
