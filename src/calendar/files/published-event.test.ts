@@ -165,7 +165,7 @@ test('published event: a long or large series of such a form: has its coming dat
   for (const year of [2020, 1980]) {
     const text = published('full', since(year), onward('08', ...large));
     assert.ok(text.length < 2_000_000);
-    const starts = text.match(/(?<=^DTSTART;TZID=Europe\/Berlin:)\d{8}/gm) ?? [];
+    const starts: string[] = text.match(/(?<=^DTSTART;TZID=Europe\/Berlin:)\d{8}/gm) ?? [];
     assert.equal(text.match(/^SUMMARY:Daily/gm)?.length, starts.length);
     assert.deepEqual([starts[0], starts.includes('20271231'), starts.length <= 500], ['20261201', true, true]);
   }

@@ -59,6 +59,7 @@ export class MemoryStore implements CopyStore {
     annotations: () => [],
     annotatedFolderIds: () => new Set(),
     rights: () => [],
+    givenRights: () => '',
     inactiveRights: () => [],
     removeRights: async () => undefined,
     rightsHeldBy: () => [],
