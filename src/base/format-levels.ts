@@ -47,4 +47,7 @@ export const neededLevel = {
   nodeReplacement: 10,
   // The [users' pages on port 443](docs/guide/self-service.md#ports). Below: `-UsePort443:true` is refused.
   usersOnPort443: 10,
+  // The request that delivers an [alert](docs/operations/monitoring.md#the-postmaster) into a mailbox. Below: alerts
+  // for a mailbox wait while a copy of the last release is active.
+  inboxAlerts: 10,
 };

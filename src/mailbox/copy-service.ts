@@ -8,7 +8,7 @@ import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../base/problem.ts';
 import type { Gate } from '../base/wire/callers.ts';
-import { call, encodeBody, handler, handlersOf } from '../base/wire/method.ts';
+import { call, encodeBody, handler, handlersOf, type RequestOf } from '../base/wire/method.ts';
 import type { Channel } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
 import { type CopyHello, type CopyState, copyNotices } from '../copy-api/copy-protocol.ts';
@@ -17,7 +17,14 @@ import { piecesFrom } from '../copy-api/mailflow/message-pieces.ts';
 import { PlacementClaims } from '../copy-api/recipients/placement-claims.ts';
 import { placementMethods } from '../copy-api/recipients/placement-methods.ts';
 import { senderGroupsMethod } from '../copy-api/recipients/reference-methods.ts';
-import { type Delivery, decodeDelivery, encodeDeliveryResults } from '../mail/transit/delivery.ts';
+import { parseMessage } from '../mail/message/mime.ts';
+import { encodeStructure } from '../mail/message/structure/structure-codec.ts';
+import {
+  type Delivery,
+  decodeDelivery,
+  decodeDeliveryResults,
+  encodeDeliveryResults,
+} from '../mail/transit/delivery.ts';
 import { readAnnouncement } from '../mail/transit/large-delivery.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import { noTracking, type Track } from '../mail/transit/tracking.ts';
@@ -72,6 +79,7 @@ export interface CopyServiceOptions {
 
 export const copyHandlers: readonly CopyHandler[] = [
   handler(mailMethods.deliver, (body, served: Served) => handleDelivery(served, decodeDelivery(body))),
+  handler(mailMethods.deliverAlert, handleAlert),
   ...mailHandlers,
   ...recipientHandlers,
   ...listingHandlers,
@@ -266,6 +274,18 @@ export class CopyService {
       return { problem: problem ?? null };
     });
   }
+}
+
+async function handleAlert(
+  { id, acceptedMs, recipient, message }: RequestOf<typeof mailMethods.deliverAlert>,
+  served: Served,
+): Promise<string | null> {
+  const bytes = Buffer.from(message);
+  const envelope = { deliveryId: Buffer.from(id, 'hex'), sender: '', recipients: [recipient] };
+  const content = { trace: '', bytes, structure: encodeStructure(parseMessage(bytes)) };
+  const results = await handleDelivery(served, { ...envelope, ...content, acceptedMs });
+  const [result] = decodeDeliveryResults(results);
+  return result?.outcome === 'refused' ? result.message : null;
 }
 
 async function handleDelivery(served: Served, delivery: Delivery): Promise<Buffer> {

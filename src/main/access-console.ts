@@ -12,9 +12,10 @@ import { hostFiles } from '../platform/config/cluster-files.ts';
 import { cachedUntilChanged } from '../platform/config/file-cache.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import type { HostLinks } from '../processes/common/host-links.ts';
-import { cachedAdministrators } from '../processes/common/local-settings.ts';
+import { cachedAdministrators, localCustomers, readPostmaster } from '../processes/common/local-settings.ts';
 import { HistoryRecorder } from '../service/monitoring/history-recorder.ts';
 import { startAlerts } from '../service/monitoring/host-alerts.ts';
+import { InboxAlerts } from '../service/monitoring/inbox-alerts.ts';
 import { responseTimeoutMs } from '../tools/shell/admin-client.ts';
 import type { Administration } from '../web/server/admin-api.ts';
 import { AdministratorLogins, type AdministratorLoginsOptions } from '../web/server/administrator-logins.ts';
@@ -28,7 +29,8 @@ const machine = { clock: machineClock, random: machineRandom };
 export function startConsole(parts: RoleParts, dataFolder: string, links: HostLinks) {
   const { config, logger } = parts;
   const { keepKey, ...service } = serviceClient(parts, links);
-  const alerts = startAlerts({ ...parts, dataFolder, picture: service.picture, clock: machineClock });
+  const inboxes = existsSync(hostFiles.drill(dataFolder)) ? undefined : inboxesOf(parts, dataFolder);
+  const alerts = startAlerts({ ...parts, dataFolder, inboxes, picture: service.picture, clock: machineClock });
   const { history, picture, live } = openOverviews(parts, hostFiles.history(dataFolder), service.picture);
   const administration: Administration = {
     ...service,
@@ -46,6 +48,16 @@ export function startConsole(parts: RoleParts, dataFolder: string, links: HostLi
     tokenSha256: watchTokenDigest(dataFolder),
   };
   return { administration, alerts, stop: () => Promise.all([alerts.stop(), history.stop()]) };
+}
+
+function inboxesOf({ config, groups }: RoleParts, dataFolder: string): InboxAlerts {
+  return new InboxAlerts({
+    host: config.host,
+    finders: groups.finders,
+    acceptedDomains: config.acceptedDomains,
+    postmaster: () => readPostmaster(hostFiles.postmaster(dataFolder)),
+    customers: localCustomers(dataFolder, machineClock),
+  });
 }
 
 /** Follows a replacement of the API token. If the file is lost, the last digest stays in use. */

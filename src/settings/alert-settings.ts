@@ -17,6 +17,8 @@ export interface AlertSettings {
   readonly webhookOrigin?: string;
   readonly sealedWebhook?: string;
   readonly sealedCommand?: string;
+  /** Whether the operator's postmaster gets alerts. If absent, only while they have no other destination. */
+  readonly postmaster?: 'Always' | 'Never';
 }
 
 /** The section `alerts` of holdfast.yaml. */
@@ -37,6 +39,10 @@ export const alertSettingLimits = {
 
 export function hasDestination({ mail, sealedWebhook, sealedCommand }: AlertSettings): boolean {
   return (mail ?? sealedWebhook ?? sealedCommand) !== undefined;
+}
+
+export function notifiesPostmaster({ postmaster }: AlertSettings, hasOtherDestination: boolean): boolean {
+  return postmaster === undefined ? !hasOtherDestination : postmaster === 'Always';
 }
 
 export function isOverridden(key: keyof FileAlertSettings, cluster: AlertSettings): boolean {

@@ -182,8 +182,8 @@ async function replaceAndRestart(machines: Machines): Promise<void> {
   // node2 stays down, so the messages come from the volume of the container that was replaced.
   for (const machine of [node2, node1, client]) await stop(machine);
   for (const machine of [node1, client]) await machine.type('systemctl start podman-restart');
-  await read(client, 1, 'First');
-  await read(client, 2, 'Second');
+  await read(client, 'First');
+  await read(client, 'Second');
 }
 
 async function stop(machine: SystemdMachine): Promise<void> {
@@ -196,11 +196,15 @@ async function deliver(client: SystemdMachine, subject: 'First' | 'Second'): Pro
   const envelope = '--mail-from bob@other.test --mail-rcpt anna@example.org';
   const send = `curl -sS --connect-timeout 2 ${envelope} --upload-file - smtp://${FLOATING_ADDRESS}`;
   await waitFor('the message is accepted', () => client.type(send, `Subject: ${subject}\r\n\r\nhello\r\n`));
-  await read(client, subject === 'First' ? 1 : 2, subject);
+  await read(client, subject);
 }
 
-async function read(client: SystemdMachine, index: number, subject: string): Promise<void> {
+/** The mailbox is the postmaster's, and may have alerts too. */
+async function read(client: SystemdMachine, subject: string): Promise<void> {
   const login = `--insecure --user 'anna@example.org:${MAILBOX_PASSWORD}'`;
-  const fetch = `curl -sS --connect-timeout 2 ${login} 'imaps://${FLOATING_ADDRESS}/INBOX;MAILINDEX=${index}'`;
-  assert.match(await waitFor('the message is readable', () => client.type(fetch)), new RegExp(`Subject: ${subject}`));
+  const curl = (rest: string) =>
+    client.type(`curl -sS --connect-timeout 2 ${login} 'imaps://${FLOATING_ADDRESS}/INBOX${rest}'`);
+  const fetch = async () =>
+    curl(`;MAILINDEX=${/\d+/.exec(await curl(`?NOT%20FROM%20Holdfast%20SUBJECT%20${subject}`))?.[0]}`);
+  assert.match(await waitFor('the message is readable', fetch), new RegExp(`Subject: ${subject}`));
 }

@@ -44,7 +44,8 @@ test('going live: the page leads from three empty machines to a domain that Post
   for (const card of ['eth0', 'eth1']) lab.pull('node1', card);
   await machines.node1.pullPlug();
   assert.equal(await exchangeMail(world, 'Second'), 'node2');
-  assert.match(await world.curl([...ANNA, 'imaps://mail.example.org/INBOX;MAILINDEX=1']), /Subject: First/);
+  const first = `SEARCH FROM ${STRANGER} SUBJECT First`;
+  assert.match(await world.curl([...ANNA, 'imaps://mail.example.org/INBOX', '-X', first]), /SEARCH \d/);
   await waitFor('the hardened unit has run the fence command', () => machines.node2.type('grep node1 disk/fenced'));
   await askWebNames(world);
   assert.match(await machines.node2.type('holdfast Enable-AcmeCertificate -Renew'), /mail\.example\.org/);

@@ -114,6 +114,7 @@ export class Demo {
     try {
       await waitFor('the demo is ready', () => Promise.resolve(demo.#isReady() ? true : undefined));
       await demo.setTakeover(start.takeover ?? 'default');
+      if (start.program === undefined) await demo.keepAlertsOut();
       return demo;
     } catch (error) {
       const output = `${demo.#output}\n${lastWords(home)}`;
@@ -144,6 +145,11 @@ export class Demo {
   async cmdlet(command: string, parameters: Record<string, unknown> = {}): Promise<readonly Row[]> {
     const client = new AdminClient(findCluster(this.folder));
     return (await client.run({ command, parameters })).rows;
+  }
+
+  /** The first user is the postmaster, and tests that cause faults count her mail. Released programs lack this. */
+  async keepAlertsOut(): Promise<void> {
+    await this.cmdlet('Set-AlertSettings', { NotifyPostmaster: 'Never' });
   }
 
   async setTakeover(takeover: Takeover): Promise<void> {

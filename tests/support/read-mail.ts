@@ -13,7 +13,10 @@ export interface ImapServer {
   readonly port: number;
 }
 
-/** Of one mailbox. Messages are hashed as they come, as they were sent, and not kept; `look` sees each. */
+/** The postmaster gets one for each fault that lasts a minute. */
+const ALERT = /^From: Holdfast <postmaster@/m;
+
+/** Of one mailbox, without alerts. Messages are hashed as they were sent, and not kept; `look` sees each. */
 export async function readMailbox(
   server: ImapServer,
   account: Account,
@@ -27,7 +30,7 @@ export async function readMailbox(
       await client.ok(`EXAMINE "${folder}"`);
       await client.ok('UID FETCH 1:* (UID FLAGS BODY.PEEK[])', undefined, (untagged) => {
         const message = readFetch(untagged);
-        if (message === undefined) return;
+        if (message === undefined || ALERT.test(message.bytes.toString('latin1', 0, 512))) return;
         look(message.bytes);
         const { bytes, ...rest } = message;
         const sent = behindTraceHeader(bytes) ?? bytes;

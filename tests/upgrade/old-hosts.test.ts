@@ -71,6 +71,7 @@ test(
       NODE1,
       /hub1 runs a version that does not read format level \d+.*connection refused|connection refused.*hub1 runs a version/,
     );
+    await demo.keepAlertsOut();
     await install(HUB, HOLDFAST);
     await assertUpgraded(demo);
     await assertClientsSeeTheSame(demo, RELEASE);

@@ -11,6 +11,10 @@ export const alertLimits = {
   /** A problem counts as over after it has been gone this long, so that an intermittent one raises a single alert. */
   overMs: 60_000,
   intervalMs: 10_000,
+  /** Between overviews while nothing changes, if all alerts go to mailboxes of the cluster. */
+  inboxIntervalMs: 30_000,
+  /** The newest so many alerts are kept while their mailbox cannot take them. */
+  maxWaiting: 100,
 };
 
 /** The part of the cluster's overview from which alerts are made. */
@@ -83,6 +87,11 @@ export interface AlertText {
   /** One line. */
   readonly subject: string;
   readonly text: string;
+}
+
+export interface RaisedAlert extends AlertText {
+  /** Milliseconds since 1970. */
+  readonly atMs: number;
 }
 
 export function alertText({ kind, trouble, sinceMs }: Alert, { headline, servers, seenBy }: AlertOverview): AlertText {

@@ -186,7 +186,9 @@ function drawHost({ conditions, cluster }: OverviewFacts, report: HostReport): H
     doors: reachable ? (condition?.doors ?? []) : [],
     certificates: (condition?.certificates ?? []).map(({ shownTo, validToMs }) => ({ shownTo, validToMs })),
     sendsAlerts: condition?.doors.some((frontEnd) => frontEnd.sendsAlerts === true) ?? false,
-    ...(condition?.doors.some(({ alertFile }) => alertFile !== undefined) && { hasAlertFile: true }),
+    ...(condition?.doors.some(({ alertFile: file }) => file?.mail ?? file?.webhook ?? file?.command) && {
+      hasAlertFile: true,
+    }),
     ...(cluster && condition && reachable && drawKeeper(cluster, condition)),
     software: softwareOf(member(cluster?.document.nodes ?? {}, name)).version,
     turns: condition?.turns ?? null,

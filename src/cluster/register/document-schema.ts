@@ -298,6 +298,7 @@ const joinRecord = fields({
 const alerts = fields({
   mail: optional(shortList(comment, alertSettingLimits.recipients)),
   isImplicitTls: optional(truth),
+  postmaster: optional(v.picklist(['Always', 'Never'])),
   ...each(['from', 'relay', 'relayUser'], optional(comment)),
   ...each(
     ['sealedRelayPassword', 'webhookOrigin', 'sealedWebhook', 'sealedCommand'],

@@ -2,8 +2,9 @@
 
 import * as v from 'valibot';
 import { neededLevel } from '../../base/format-levels.ts';
+import { MIB } from '../../base/units.ts';
 import { BYTES, defineMethod } from '../../base/wire/method.ts';
-import { mailAddress as address, count, list, text } from '../../base/wire/schemas.ts';
+import { mailAddress as address, count, list, matching, text } from '../../base/wire/schemas.ts';
 import { byCommands, byFrontEnds, byHubs, mailboxGuid } from '../copy-protocol.ts';
 import { directoryLimits as limits } from '../limits.ts';
 import { roomSchema } from '../recipients/domain-methods.ts';
@@ -39,6 +40,19 @@ export const mailMethods = {
   deliver: defineMethod('deliver', delivering),
   /** Announces a large message, whose pieces the copy then pulls (message-pieces.ts). */
   announce: defineMethod('announce-delivery', { ...delivering }),
+  /** `id` is the delivery id in hex. The response is the reason if the recipient has refused the message. */
+  deliverAlert: defineMethod('deliver-alert', {
+    callers: ['access'],
+    timeoutMs: delivering.timeoutMs,
+    level: neededLevel.inboxAlerts,
+    request: v.strictObject({
+      id: matching(/^[0-9a-f]{32}$/),
+      acceptedMs: count,
+      recipient: address,
+      message: text(MIB),
+    }),
+    response: v.nullable(v.string()),
+  }),
 
   resolve: defineMethod('resolve', {
     ...byFrontEnds,

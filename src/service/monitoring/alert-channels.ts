@@ -1,23 +1,26 @@
 /**
- * The channels for alerts: mail, a webhook, or the administrator's own command. None of them needs an active copy: mail
- * goes from this host to a relay, or to the servers that DNS names.
+ * The channels for alerts: mail, a webhook, the administrator's own command, or else the postmaster's inbox. Only the
+ * cluster's own mailboxes need an active copy: other mail goes from this host to a relay, or to the servers in DNS.
  */
 
-import type { AlertText } from '../../admin/monitoring/alerts.ts';
+import type { AlertText, RaisedAlert } from '../../admin/monitoring/alerts.ts';
 import type { Clock } from '../../base/clock.ts';
 import { messageOf, temporaryProblem } from '../../base/problem.ts';
 import { MIB } from '../../base/units.ts';
 import { webRequest } from '../../platform/http-client/web-request.ts';
 import { runShellCommand } from '../../platform/process/shell-command.ts';
-import type { AlertSettings, FileAlertSettings } from '../../settings/alert-settings.ts';
+import { type AlertSettings, type FileAlertSettings, notifiesPostmaster } from '../../settings/alert-settings.ts';
+import type { InboxAlerts } from './inbox-alerts.ts';
 
 export interface AlertChannel {
   /** The name contains no secret. */
   readonly name: string;
   /** The destination is from this host's holdfast.yaml, so other hosts may not have it. */
   readonly isFromFile: boolean;
+  /** It leads to a mailbox of this cluster, which may fail for as long as the problem that is reported. */
+  readonly isInbox?: true;
   /** Problem('AlertNotSent') */
-  send(text: AlertText): Promise<void>;
+  send(text: RaisedAlert): Promise<void>;
 }
 
 export interface AlertChannelsOptions {
@@ -29,6 +32,8 @@ export interface AlertChannelsOptions {
   /** The sender's domain. It is an accepted domain, so that other servers accept the mail. */
   readonly domain: string;
   readonly clock: Clock;
+  /** Absent on a witness, which reaches no mailbox when it has something to report. */
+  readonly inboxes?: Pick<InboxAlerts, 'has' | 'sendTo' | 'sendToPostmaster'> | undefined;
 }
 
 const WEBHOOK_TIMEOUT_MS = 10_000;
@@ -39,21 +44,28 @@ const MAX_QUOTED_CHARACTERS = 200;
 const MIN_TOKEN_CHARACTERS = 8;
 
 export function alertChannels(options: AlertChannelsOptions): readonly AlertChannel[] {
-  const { cluster, file, open } = options;
+  const { cluster, file, open, inboxes } = options;
   const sealedOr = (sealed: string | undefined, inFile: string | undefined, name: string, use: typeof callWebhook) => {
     if (sealed !== undefined) return [way(name, false, (text) => use(open(sealed), text))];
     return inFile === undefined ? [] : [way(name, true, (text) => use(inFile, text))];
   };
-  const mail = cluster.mail ?? file.mail ?? [];
-  return [
-    ...mail.map((to) => way(`mail to ${to}`, cluster.mail === undefined, (text) => sendMail(options, to, text))),
+  const mailTo = (to: string): AlertChannel => {
+    const [name, isFromFile] = [`mail to ${to}`, cluster.mail === undefined];
+    return (cluster.relay ?? file.relay) === undefined && inboxes?.has(to)
+      ? { ...way(name, isFromFile, (text) => inboxes.sendTo(to, text)), isInbox: true }
+      : way(name, isFromFile, (text) => sendMail(options, to, text));
+  };
+  const channels = [
+    ...(cluster.mail ?? file.mail ?? []).map(mailTo),
     ...sealedOr(cluster.sealedWebhook, file.webhook, 'webhook', callWebhook),
     ...sealedOr(cluster.sealedCommand, file.command, 'command', runCommand),
   ];
+  if (inboxes === undefined || !notifiesPostmaster(cluster, channels.length > 0)) return channels;
+  return [...channels, { ...way('postmaster', false, (text) => inboxes.sendToPostmaster(text)), isInbox: true }];
 }
 
 function way(name: string, isFromFile: boolean, deliver: AlertChannel['send']): AlertChannel {
-  const send = async (text: AlertText): Promise<void> => {
+  const send = async (text: RaisedAlert): Promise<void> => {
     try {
       await deliver(text);
     } catch (error) {
@@ -64,7 +76,7 @@ function way(name: string, isFromFile: boolean, deliver: AlertChannel['send']): 
 }
 
 /** The SMTP client is loaded for the first alert: most hosts never send one. */
-async function sendMail(options: AlertChannelsOptions, to: string, text: AlertText): Promise<void> {
+async function sendMail(options: AlertChannelsOptions, to: string, text: RaisedAlert): Promise<void> {
   const { cluster, file, open } = options;
   const { sendAlertMail } = await import('./alert-mail.ts');
   const { from, relay = file.relay, isImplicitTls = false, relayUser: user = null, sealedRelayPassword } = cluster;

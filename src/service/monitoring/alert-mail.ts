@@ -1,11 +1,10 @@
 /** An alert as a mail message, sent directly from this process: the queues may be what has failed. */
-import type { AlertText } from '../../admin/monitoring/alerts.ts';
+import type { RaisedAlert } from '../../admin/monitoring/alerts.ts';
 import { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
 import { withDeadline } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
-import { formatMessageDate } from '../../mail/internal-date.ts';
-import { encodeWords } from '../../mail/message/encoding/encoded-word.ts';
+import { printAlertMessage } from '../../mail/transit/alert-message.ts';
 import { parseSmartHost, type SendConnector } from '../../mail/transit/outgoing/send-connector.ts';
 import { trustedAuthorities } from '../../platform/certificates/trusted-authorities.ts';
 import { DnsMailExchangers } from '../../platform/network/dns/mail-exchangers.ts';
@@ -30,7 +29,7 @@ const TURN_MS = 15_000;
 const relayTurns = new KeyedSemaphore<string>(Number.POSITIVE_INFINITY);
 
 /** Resolves with the reason if the message was not accepted. A relay gets one message at a time. */
-export async function sendAlertMail(mail: AlertMail, text: AlertText): Promise<string | undefined> {
+export async function sendAlertMail(mail: AlertMail, text: RaisedAlert): Promise<string | undefined> {
   const { relay, clock } = mail;
   if (relay === undefined) return await send(mail, text);
   const { result } = await relayTurns.run(relay, async () => {
@@ -42,23 +41,12 @@ export async function sendAlertMail(mail: AlertMail, text: AlertText): Promise<s
   return await result;
 }
 
-async function send(mail: AlertMail, { subject, text }: AlertText): Promise<string | undefined> {
+async function send(mail: AlertMail, alert: RaisedAlert): Promise<string | undefined> {
   const { to, hostName, domain, clock, from: sender = `postmaster@${domain}` } = mail;
   // Many servers refuse mail from a name without a domain (RFC 5321 4.1.1.1).
   const fullName = `${hostName}.${domain}`;
-  const head = [
-    `From: Holdfast <${sender}>`,
-    `To: ${to}`,
-    `Subject: ${encodeWords(subject)}`,
-    `Date: ${formatMessageDate(clock.wallMs())}`,
-    `Message-ID: <${crypto.randomUUID()}@${fullName}>`,
-    'Auto-Submitted: auto-generated',
-    'MIME-Version: 1.0',
-    'Content-Type: text/plain; charset=utf-8',
-    'Content-Transfer-Encoding: base64',
-  ];
-  const body = Buffer.from(text).toString('base64').replace(/.{76}/g, '$&\r\n');
-  const bytes = Buffer.from(`${head.join('\r\n')}\r\n\r\n${body}\r\n`);
+  const messageId = `${crypto.randomUUID()}@${fullName}`;
+  const bytes = printAlertMessage({ ...alert, from: sender, to, messageId });
   const transport = new SmtpSender({
     hostName: fullName,
     exchangers: new DnsMailExchangers(),

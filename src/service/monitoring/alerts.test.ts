@@ -21,14 +21,14 @@ import { listenOnLoopback, trustedIdentity } from '../../platform/http-client/te
 import { LocalSettingsWriter } from '../../processes/common/local-settings.ts';
 import type { AlertSettings, FileAlertSettings } from '../../settings/alert-settings.ts';
 import { MailSink } from '../../transport/testing/mail-sink.ts';
-import { alertChannels } from './alert-channels.ts';
+import { type AlertChannel, alertChannels } from './alert-channels.ts';
 import { AlertNotifier } from './alert-notifier.ts';
 import { startAlerts } from './host-alerts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-alerts-'));
 after(() => rmSync(folder, { recursive: true }));
 
-const alert = { subject: 'Holdfast mbx01: Größe', text: 'Line one\nLine two\n' };
+const alert = { subject: 'Holdfast mbx01: Größe', text: 'Line one\nLine two\n', atMs: 0 };
 
 function waysOf(file: FileAlertSettings, cluster: AlertSettings = {}) {
   const open = (sealed: string) => sealed;
@@ -218,6 +218,65 @@ test('alerts: settings by command: a running host follows them, and after a rest
   assert.equal(readFileSync(said, 'utf8'), 'Holdfast hub1: test alert\n');
 });
 
+test('alerts: the postmaster: gets them without another destination or on request, and a local address needs no SMTP', () => {
+  const unused = () => assert.fail();
+  const inboxes = { has: (to: string) => to === 'bo@example.test', sendTo: unused, sendToPostmaster: unused };
+  const host = { open: String, hostName: 'hub1', domain: 'example.test', clock: realClock, inboxes };
+  const mail = ['a@far.test'];
+  for (const [cluster, file, expected] of [
+    [{}, { relay: 'x' }, 'postmaster*'],
+    [{ postmaster: 'Never' }, {}, ''],
+    [{ mail }, {}, 'mail to a@far.test'],
+    [{}, { command: 'x' }, 'command'],
+    [{ mail, postmaster: 'Always' }, {}, 'mail to a@far.test,postmaster*'],
+    [{ mail: ['bo@example.test'] }, {}, 'mail to bo@example.test*'],
+    [{ mail: ['bo@example.test'] }, { relay: 'x' }, 'mail to bo@example.test'],
+  ] as const) {
+    const channels = alertChannels({ ...host, cluster, file });
+    assert.equal(channels.map(({ name, isInbox }) => (isInbox ? `${name}*` : name)).join(), expected);
+  }
+});
+
+test('alerts: their mailbox fails for long: they wait in order, also over a restart, and the log has each failure once', async (t) => {
+  const cluster = new FakeCluster();
+  cluster.conditions['hub1'] = { doors: [{ role: 'access', faults: [], lost: [], sendsAlerts: true }] };
+  const clock = new ManualClock();
+  const [said, errors]: [string[], object[]] = [[], []];
+  const picture = t.mock.fn(() => overviewOf(cluster));
+  const open = (send: (subject: string) => unknown) => {
+    const channel: AlertChannel = {
+      name: 'postmaster',
+      isFromFile: false,
+      isInbox: true,
+      send: async ({ subject }) => void send(subject),
+    };
+    const common = { host: 'hub1', path: join(folder, 'waiting.json'), ways: () => [channel], file: undefined, clock };
+    const logger = { ...silentLogger, error: (fields: object) => errors.push(fields) };
+    return new AlertNotifier({ ...common, picture, logger });
+  };
+  const first = open(() => assert.fail('offline'));
+  await pass(clock, 300_000);
+  assert.ok(picture.mock.callCount() <= 11, 'an idle cluster is asked every 30 s');
+  cluster.acceptorFailures.set('witness', 'too short to report');
+  await pass(clock, 50_000);
+  cluster.acceptorFailures.clear();
+  await pass(clock, 100_000);
+  assert.equal(errors.length, 0);
+  cluster.acceptorFailures.set('witness', 'gone');
+  await pass(clock, 200_000);
+  cluster.acceptorFailures.clear();
+  await pass(clock, 200_000);
+  await first.stop();
+  assert.equal(errors.length, 1);
+  const second = open((subject) => said.push(subject));
+  await pass(clock, 100_000);
+  await second.stop();
+  assert.deepEqual(
+    said,
+    ['', 'over: '].map((word) => `Holdfast mbx01: ${word}The witness is unavailable`),
+  );
+});
+
 test('alerts: only a later host has destinations in its file: it still sends to those, and the first host to the rest', async () => {
   const cluster = new FakeCluster();
   const access = { role: 'access', faults: [], lost: [], sendsAlerts: true } as const;
@@ -225,18 +284,18 @@ test('alerts: only a later host has destinations in its file: it still sends to 
   const clock = new ManualClock();
   const said: string[] = [];
   const tellers = order.map((host, index) => {
-    cluster.conditions[host] = { doors: [{ ...access, ...(index > 0 && { alertFile: { command: 'x' } }) }] };
+    cluster.conditions[host] = { doors: [{ ...access, alertFile: index > 0 ? { command: 'x' } : { relay: 'x' } }] };
     const channel = (name: string) => ({
       name,
       isFromFile: name === 'file',
       send: async () => void said.push(`${name} ${index}`),
     });
-    const ways = () => (index === 0 ? ['cluster'] : ['cluster', 'file']).map(channel);
+    const ways = () => [index === 0 ? 'postmaster' : 'file'].map(channel);
     const common = { host, path: join(folder, `${host}-turns.json`), ways, file: undefined };
     return new AlertNotifier({ ...common, picture: () => overviewOf(cluster), clock, logger: silentLogger });
   });
   cluster.acceptorFailures.set('witness', 'gone');
   await pass(clock, 100_000);
   await Promise.all(tellers.map((teller) => teller.stop()));
-  assert.deepEqual(said.toSorted(), ['cluster 0', 'file 1']);
+  assert.deepEqual(said.toSorted(), ['file 1', 'postmaster 0']);
 });

@@ -5,15 +5,17 @@ import type { HostConfig } from '../../platform/config/config.ts';
 import { openSetting } from '../../platform/config/sealed-setting.ts';
 import { localSettings } from '../../processes/common/local-settings.ts';
 import type { AlertSettings } from '../../settings/alert-settings.ts';
-import { alertChannels } from './alert-channels.ts';
+import { type AlertChannelsOptions, alertChannels } from './alert-channels.ts';
 import { AlertNotifier, type AlertNotifierOptions } from './alert-notifier.ts';
 
 export interface HostAlertsOptions extends Pick<AlertNotifierOptions, 'picture' | 'ticks' | 'clock' | 'logger'> {
   readonly config: Pick<HostConfig, 'host' | 'alerts' | 'acceptedDomains'>;
   readonly dataFolder: string;
+  readonly inboxes?: AlertChannelsOptions['inboxes'];
 }
 
-export function startAlerts({ config, dataFolder, picture, ticks, clock, logger }: HostAlertsOptions): AlertNotifier {
+export function startAlerts(options: HostAlertsOptions): AlertNotifier {
+  const { config, dataFolder, inboxes, picture, ticks, clock, logger } = options;
   const { host, alerts: file } = config;
   const noted = localSettings<AlertSettings>(hostFiles.alertSettings(dataFolder), {}, clock);
   const ways = () =>
@@ -24,6 +26,7 @@ export function startAlerts({ config, dataFolder, picture, ticks, clock, logger 
       hostName: host,
       domain: domainToASCII(config.acceptedDomains[0] ?? host),
       clock,
+      inboxes,
     });
   return new AlertNotifier({ host, path: hostFiles.alerts(dataFolder), ways, file, picture, ticks, clock, logger });
 }

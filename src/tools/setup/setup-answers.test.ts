@@ -23,15 +23,17 @@ test('setup: without a terminal, a flag that is missing or wrong is named', asyn
     host: 'mail',
     'floating-address': '192.0.2',
     port: '-1',
+    'alert-mail': 'anna@Example.org',
   };
   const right = { ...machine, domain: 'example.org', admin: 'anna' };
   for (const [flag, value] of Object.entries(wrong))
     await assert.rejects(gatherAnswers({ ...right, [flag]: value }, undefined), new RegExp(`--${flag} must be`));
   await assert.rejects(gatherAnswers(machine, undefined), /--domain is missing/);
+  assert.equal((await gatherAnswers(right, undefined)).alertMail, undefined);
 });
 
 test('setup: at a terminal it asks for what is missing, offers defaults, and asks again after a slip', async () => {
-  const typed = ['example org', 'example.org', '', 'anna', '192.0.2.20'];
+  const typed = ['example org', 'example.org', '', 'anna', '192.0.2.20', 'anna', 'anna@far.test'];
   const questions: string[] = [];
   const answers = await gatherAnswers(
     machine,
@@ -41,6 +43,7 @@ test('setup: at a terminal it asks for what is missing, offers defaults, and ask
     name: 'mail.example.org',
     admin: 'anna@example.org',
     floatingAddress: '192.0.2.20',
+    alertMail: 'anna@far.test',
   });
   assert.deepEqual(questions.slice(1, 3), [
     'Type a domain such as example.org: ',

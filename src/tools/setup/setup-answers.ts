@@ -13,6 +13,7 @@ import { isLinkLocal, isLoopback, parseIpAddress } from '../../base/wire/ip-addr
 import { findRepeated } from '../../cluster/addresses/floating-address.ts';
 import { DISK_NAME, SHARE_NAME } from '../../cluster/votes/acceptor-places.ts';
 import { canonicalDomain } from '../../mail/address.ts';
+import { isInDomains } from '../../mail/domains.ts';
 import { hostNameSchema } from '../../platform/config/config.ts';
 import { cardAddresses } from '../../platform/network/network-cards.ts';
 import { sourceAddresses } from '../../platform/network/source-addresses.ts';
@@ -20,13 +21,15 @@ import { HIGHEST_PORT_OFFSET } from '../../service/formation/cluster-specificati
 import { usageError, type Values } from './arguments.ts';
 
 export const setupUsage =
-  'holdfast setup [--domain DOMAIN] [--name NAME] [--admin USER] [--floating-address ADDRESS,...] [--private-address ADDRESS] [--address ADDRESS] [--host HOST] [--data DIR] [--port BASE] [--takeover-time TIME]';
+  'holdfast setup [--domain DOMAIN] [--name NAME] [--admin USER] [--alert-mail ADDRESS] [--floating-address ADDRESS,...] [--private-address ADDRESS] [--address ADDRESS] [--host HOST] [--data DIR] [--port BASE] [--takeover-time TIME]';
 
 export const answersSchema = z.strictObject({
   domain: z.string(),
   name: z.string(),
   /** A mail address in the domain. */
   admin: z.string(),
+  /** An outside address for alerts, if one was given. */
+  alertMail: z.string().exactOptional(),
   host: z.string(),
   address: z.string(),
   /** Separated by commas; '' if there is none. */
@@ -77,7 +80,15 @@ export async function gatherAnswers(values: Values, ask: Ask | undefined): Promi
   });
   const host = await answer(hostQuestion(name, domain));
   const basePort = Number(await answer({ flag: 'port', byDefault: '0', read: basePortIn, wanted: 'a port base' }));
-  return { domain, name, admin, host, basePort, ...takeoverIn(values), ...(await gatherAddresses(answer)) };
+  const machine = { host, basePort, ...takeoverIn(values), ...(await gatherAddresses(answer)) };
+  const alertMail = await answer({
+    flag: 'alert-mail',
+    text: `Mail address outside ${domain} for alerts, which you can read during an outage`,
+    byDefault: NONE,
+    read: (text) => (text === NONE ? '' : outsideAddressIn(domain, text)),
+    wanted: `a mail address outside ${domain}, or ${NONE}`,
+  });
+  return { domain, name, admin, ...machine, ...(alertMail !== '' && { alertMail }) };
 }
 
 /** Problem('ArgumentInvalid') */
@@ -152,6 +163,10 @@ function administratorIn(domain: string, text: string): string | undefined {
   const address = `${user}@${domain}`;
   const isValid = mailAddress.safeParse(address).success && administratorIdentity.safeParse(user).success;
   return isValid && rest.length === 0 && canonicalDomain(given) === domain ? address : undefined;
+}
+
+function outsideAddressIn(domain: string, text: string): string | undefined {
+  return mailAddress.safeParse(text).data === text && !isInDomains([domain], text) ? text : undefined;
 }
 
 function basePortIn(text: string): string | undefined {

@@ -43,6 +43,7 @@ const flags = [
   'domain',
   'name',
   'admin',
+  'alert-mail',
   'floating-address',
   'private-address',
   'address',
@@ -181,6 +182,9 @@ async function configure(cluster: OwnCluster, answers: SetupAnswers, passwords: 
     await cluster.run('New-SendConnector', { Name: 'internet', AddressSpaces: ['*'] });
   if (await isNone('Get-DkimKey')) await cluster.run('New-DkimKey', { Domain: domain });
   await cluster.run('Set-InternetConfig', { Fqdn: name });
+  // Other servers may refuse our mail until DNS is published, or for good, so the postmaster keeps getting alerts.
+  if (answers.alertMail)
+    await cluster.run('Set-AlertSettings', { Mail: [answers.alertMail], NotifyPostmaster: 'Always' });
 }
 
 async function whereItServes(cluster: OwnCluster, answers: SetupAnswers, dataFolder: string): Promise<string[]> {

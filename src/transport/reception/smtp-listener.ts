@@ -1,6 +1,6 @@
 /**
- * One listening port. Port 25 (smtp) takes mail for our recipients from any client. Port 24 (lmtp) takes it from our own
- * servers, without a second check, and from private networks, with a reply for each recipient. Ports 587 and 465
+ * One listening port. Port 25 (smtp) takes mail for our recipients from any client. Port 24 (lmtp) takes it from our
+ * own servers, without a second check, and from private networks, with a reply for each recipient. Ports 587 and 465
  * (submission; 465 with implicit TLS, RFC 8314 3.3) take mail from logged-in users, also for other domains.
  */
 

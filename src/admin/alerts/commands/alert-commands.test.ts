@@ -33,7 +33,18 @@ test('alert settings: set, changed in part and cleared: the rest stays, and no s
   assert.doesNotMatch(JSON.stringify([await get(), parseRegisterDocument(await cluster.register())]), /hush/);
   await set({ Mail: ['none'], Relay: 'none', Webhook: 'None', Command: 'none' });
   assert.deepEqual((await cluster.register()).alerts, {});
-  assert.equal(cluster.progress.at(-1), 'Warning: alerts have no destination');
+  for (const [NotifyPostmaster, alerts, said] of [
+    ['Never', { postmaster: 'Never' }, /^Warning: alerts have no destination/],
+    ['Always', { postmaster: 'Always' }, /^Test-Alert/],
+    ['Auto', {}, /^Test-Alert/],
+  ] as const) {
+    await set({ NotifyPostmaster });
+    assert.deepEqual(
+      [(await get())['NotifyPostmaster'], (await cluster.register()).alerts],
+      [NotifyPostmaster, alerts],
+    );
+    assert.match(cluster.progress.at(-1) ?? '', said);
+  }
 });
 
 test('alert settings: wrong values, half a login, a lower role: refused, and nothing changes', async () => {

@@ -13,6 +13,7 @@ export const getAlertSettings = declareCommand({
   defaultFormat: 'List',
   columns: [
     { name: 'Mail', type: 'list', description: 'The addresses that get alerts.' },
+    { name: 'NotifyPostmaster', type: 'text', description: 'Always, Never, or Auto: without another destination.' },
     { name: 'From', type: 'text', description: 'The sender address; empty: postmaster at the default domain.' },
     { name: 'Relay', type: 'text', description: 'The SMTP relay for alert mail.' },
     { name: 'RelayImplicitTls', type: 'boolean', description: 'Whether implicit TLS is used, on any port.' },
@@ -29,6 +30,7 @@ export const getAlertSettings = declareCommand({
     return [
       {
         Mail: alerts.mail ?? [],
+        NotifyPostmaster: alerts.postmaster ?? 'Auto',
         From: alerts.from ?? null,
         Relay: alerts.relay ?? null,
         RelayImplicitTls: alerts.isImplicitTls === true,

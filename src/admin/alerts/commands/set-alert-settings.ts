@@ -4,7 +4,12 @@ import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { next } from '../../../cluster/register/failover/changes.ts';
 import { parseSmartHost } from '../../../mail/transit/outgoing/send-connector.ts';
-import { type AlertSettings, alertSettingLimits, hasDestination } from '../../../settings/alert-settings.ts';
+import {
+  type AlertSettings,
+  alertSettingLimits,
+  hasDestination,
+  notifiesPostmaster,
+} from '../../../settings/alert-settings.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { lineOfText, mailAddress, SECRET_FORMAT } from '../../parameters/schemas.ts';
@@ -28,6 +33,12 @@ function parameters() {
       .array(address)
       .max(recipients, `at most ${recipients}`)
       .describe('The addresses that get alerts, outside this cluster. The list replaces the previous one.')
+      .optional(),
+    NotifyPostmaster: z
+      .enum(['Auto', 'Always', 'Never'])
+      .describe(
+        "Whether alerts go to the inbox of the operator's postmaster; default: Auto, while they have no other destination.",
+      )
       .optional(),
     From: address.describe('The sender address; default: postmaster at the default domain.').optional(),
     Relay: orNone((text) => parseSmartHost(text) !== undefined, 'a server such as relay.example.net:587')
@@ -61,7 +72,7 @@ type Change = { readonly [Key in keyof AlertSettings]?: AlertSettings[Key] | und
 
 export const setAlertSettings = declareCommand({
   name: 'Set-AlertSettings',
-  synopsis: 'Sets where alerts are sent: by mail, to a webhook, or to a command.',
+  synopsis: 'Sets where alerts are sent: to the postmaster, by mail, to a webhook, or to a command.',
   description:
     'Changes the given settings for all hosts; the value none clears one. A setting takes precedence over the same key under alerts in holdfast.yaml, and the other keys there stay in effect. Every host keeps the settings on its disk, so it sends alerts without a quorum too. Test-Alert tests them.',
   parameters,
@@ -90,13 +101,14 @@ export const setAlertSettings = declareCommand({
 });
 
 function changeOf(given: Given, seal: (text: string) => string): Change {
-  const { Mail, From, Relay, RelayImplicitTls, RelayUser, RelayPassword, Webhook, Command } = given;
+  const { Mail, NotifyPostmaster, From, Relay, RelayImplicitTls, RelayUser, RelayPassword, Webhook, Command } = given;
   const unlessNone = (text: string): string | undefined => (NONE.test(text) ? undefined : text.trim());
   const mail = [...new Set(Mail?.filter((address) => !NONE.test(address)))];
   const [webhook, command] = [Webhook && unlessNone(Webhook), Command && unlessNone(Command)];
   const noLogin = { relayUser: undefined, sealedRelayPassword: undefined };
   return {
     ...(Mail && { mail: mail.length === 0 ? undefined : mail }),
+    ...(NotifyPostmaster && { postmaster: NotifyPostmaster === 'Auto' ? undefined : NotifyPostmaster }),
     ...(From && { from: unlessNone(From) }),
     ...(Relay && (NONE.test(Relay) ? { relay: undefined, isImplicitTls: undefined, ...noLogin } : { relay: Relay })),
     ...(RelayImplicitTls !== undefined && { isImplicitTls: RelayImplicitTls || undefined }),
@@ -130,6 +142,7 @@ async function report(context: AdminContext, alerts: AlertSettings): Promise<voi
   const inFiles = fileSettingsOf(await context.hostConditions(), alerts);
   for (const { host, key } of inFiles.filter(({ isOverridden }) => isOverridden))
     context.reportProgress(`Warning: alerts.${key} in the holdfast.yaml of ${host} is overridden, and has no effect`);
-  const isSent = hasDestination(alerts) || inFiles.length > 0;
+  const hasOther = hasDestination(alerts) || inFiles.some(({ key }) => key !== 'relay');
+  const isSent = hasOther || notifiesPostmaster(alerts, hasOther);
   context.reportProgress(isSent ? 'Test-Alert sends a test message' : 'Warning: alerts have no destination');
 }

@@ -20,7 +20,7 @@ export const testAlert = declareCommand({
   change: { asks: false, describe: () => 'Send a test alert' },
   columns: [
     { name: 'Server', type: 'text', description: 'The host that sent the alert.' },
-    { name: 'Destination', type: 'text', description: 'A mail address, the webhook or the command.' },
+    { name: 'Destination', type: 'text', description: 'The postmaster, a mail address, the webhook or the command.' },
     { name: 'Result', type: 'text', description: `Sent or ${FAILED}.` },
     { name: 'Error', type: 'text', description: 'Why it was not sent.' },
   ],

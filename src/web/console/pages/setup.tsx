@@ -127,7 +127,7 @@ function covers(certificate: Row, hostName: string): boolean {
   return names.includes(hostName) || names.includes(hostName.replace(/^[^.]+/, '*'));
 }
 
-function useSafetySteps({ groups, servers, hosts }: ClusterOverview, useRows: UseRows): readonly Step[] {
+function useSafetySteps({ groups, servers }: ClusterOverview, useRows: UseRows): readonly Step[] {
   const copies = useRows('Get-StorageGroupCopyStatus');
   const unsaved = groups.find(({ identity }) =>
     copies?.every((copy) => copy['Identity'] !== identity || copy['LatestFullBackupTime'] === null),
@@ -152,12 +152,15 @@ function useSafetySteps({ groups, servers, hosts }: ClusterOverview, useRows: Us
       Turn on
     </FormLink>
   );
+  const alerts = useRows('Get-AlertSettings')?.[0];
+  const hasAlerts =
+    alerts && ['Mail', 'Webhook', 'Command', 'FileSettings'].some((name) => textOf(alerts[name]) !== '');
   return [
     ['Create an administrator login', hasAny(useRows('Get-ExchangeAdministrator')), start(newAdministrator())],
     ['Require password confirmation on the self-service page', isConfirmed, confirm],
     ['Add a second machine with a copy of the mail', isRedundant, null],
     ['Test a failover', isTested, test],
     ['Enable the archive, or take a backup', hasArchive || (copies && unsaved === undefined), open('backup')],
-    ['Configure alerts', hosts.some(({ sendsAlerts }) => sendsAlerts), open('alerts')],
+    ['Send alerts to an outside address', hasAlerts, open('alerts')],
   ];
 }

@@ -10,6 +10,11 @@ export const editAlertMail = (settings: Row): Task => ({
   title: 'Edit alert mail',
   fields: [
     { name: 'Mail', label: 'Recipients', help: 'Use addresses outside this cluster.', cleared: 'none' },
+    {
+      name: 'NotifyPostmaster',
+      label: 'Notify the postmaster',
+      choices: { Auto: 'Without another destination', Always: 'Always', Never: 'Never' },
+    },
     { name: 'From', label: 'Sender address', help: 'By default postmaster at the default domain.', cleared: 'none' },
     { name: 'Relay', help: 'As host:port. Leave it empty to deliver directly by MX lookup.', cleared: 'none' },
     { name: 'RelayImplicitTls', label: 'Implicit TLS', help: 'Instead of STARTTLS. Port 465 always uses it.' },
