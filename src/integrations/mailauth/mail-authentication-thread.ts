@@ -141,10 +141,14 @@ async function spfOf({ domain, addresses, dnsMs }: SpfJob): Promise<Answer> {
 
 /** Queries that are pending at the deadline, and all later ones, fail like a DNS timeout. */
 function resolverUntil(deadlineMs: number): (name: string, type: string) => Promise<string[]> {
-  return async (name, type) =>
-    withTimeout(machineClock, deadlineMs - performance.now(), dns.resolve(name, type) as Promise<string[]>, () => {
-      throw Object.assign(new Error('DNS does not answer in time'), { code: 'ETIMEOUT' });
-    });
+  const timeOut = (): never => {
+    throw Object.assign(new Error('DNS does not answer in time'), { code: 'ETIMEOUT' });
+  };
+  return async (name, type) => {
+    const leftMs = deadlineMs - performance.now();
+    if (leftMs <= 0) return timeOut();
+    return withTimeout(machineClock, leftMs, dns.resolve(name, type) as Promise<string[]>, timeOut);
+  };
 }
 
 /** Outsiders choose the policy server's address, so internal addresses are never contacted. */
