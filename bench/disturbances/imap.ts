@@ -170,11 +170,12 @@ async function idles(place: Place, begin: () => void): Promise<void> {
   for (const socket of sockets) socket.destroy();
 }
 
-async function guesses({ address, ports, user }: Place, begin: () => void): Promise<void> {
+/** Each costs a hash. Different passwords would be limited, and would slow down later logins from this address. */
+async function guesses({ address, ports }: Place, begin: () => void): Promise<void> {
   const open = () => LineSocket.open(address, ports['imap'] ?? 0, ANSWER_TIMEOUT_MS);
   const sockets = await Promise.all(Array.from({ length: 150 }, open));
   begin();
-  for (const [index, socket] of sockets.entries()) socket.write(`a LOGIN "${user}" "guess ${index}"\r\n`);
+  for (const socket of sockets) socket.write('a LOGIN nobody guess\r\n');
   await pause(SILENCE_MS);
   for (const socket of sockets) socket.destroy();
 }

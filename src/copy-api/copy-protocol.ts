@@ -79,6 +79,8 @@ export const copyNotices = {
   addresses: 'addresses-changed',
   /** From a front end, and passed on to the others (directory/login/known-logins.ts). */
   loginSeen: 'login-seen',
+  /** The same for a wrong password (directory/login/guess-limit.ts). The last release ignores it. */
+  loginFailed: 'login-failed',
 } as const;
 
 export const copyStateSchema = v.strictObject({
@@ -100,6 +102,18 @@ export const addressChangeSchema = v.strictObject({
   removed: v.array(mailAddress),
   isMove: v.exactOptional(v.boolean()),
 });
+
+export const failedLoginSchema = v.strictObject({
+  account: v.pipe(v.string(), v.maxLength(100)),
+  network: v.pipe(v.string(), v.maxLength(100)),
+  /** A short keyed hash of the password, by which its repetition is recognised. */
+  print: v.pipe(v.string(), v.maxLength(64)),
+  /** The account has logged in from this network before. */
+  isFamiliar: v.boolean(),
+  /** It also counts for the whole network and the whole account. */
+  isPassedOn: v.boolean(),
+});
+export type FailedLogin = v.InferOutput<typeof failedLoginSchema>;
 
 export const loginSeenSchema = v.strictObject({
   mailboxId: v.pipe(v.number(), v.safeInteger(), v.minValue(1)),

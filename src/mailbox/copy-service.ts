@@ -186,7 +186,10 @@ export class CopyService {
         ...handlersOf([handler(mailMethods.ping, () => undefined)], gate, () => undefined),
       },
       keepNothing: [mailMethods.deliver.name],
-      notices: { [copyNotices.loginSeen]: (body) => this.#logins.passOn(rpc, body, this.#clients) },
+      notices: {
+        [copyNotices.loginSeen]: (body) => this.#logins.passOn(rpc, body, this.#clients),
+        [copyNotices.loginFailed]: (body) => this.#logins.passOnFailure(rpc, body, this.#clients),
+      },
       onClose: () => this.#clients.delete(rpc),
       onInternalError: (method, error) =>
         this.#options.logger.error({ method, error: messageOf(error) }, 'mail service: internal error'),

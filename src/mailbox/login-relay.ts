@@ -8,7 +8,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Gate } from '../base/wire/callers.ts';
 import { decodeBody, encodeBody } from '../base/wire/method.ts';
 import type { Rpc } from '../base/wire/rpc.ts';
-import { copyNotices, loginSeenSchema } from '../copy-api/copy-protocol.ts';
+import { copyNotices, failedLoginSchema, loginSeenSchema } from '../copy-api/copy-protocol.ts';
 import { knownLoginLimits } from '../copy-api/limits.ts';
 
 export class LoginRelay {
@@ -29,6 +29,13 @@ export class LoginRelay {
     for (const client of clients) if (client !== from) client.notify(copyNotices.loginSeen, notice);
   }
 
+  /** A hub checks passwords too. */
+  passOnFailure(from: Rpc, notice: Buffer, clients: Iterable<Rpc>): void {
+    if (!this.#isFrontEnd(from, ['hub', 'access'])) return;
+    decodeBody(failedLoginSchema, notice);
+    for (const client of clients) if (client !== from) client.notify(copyNotices.loginFailed, notice);
+  }
+
   replayTo(client: Rpc): void {
     if (!this.#isFrontEnd(client)) return;
     const nowMs = this.#clock.monotonicMs();
@@ -41,7 +48,7 @@ export class LoginRelay {
     this.#latest.clear();
   }
 
-  #isFrontEnd({ channel }: Rpc): boolean {
-    return this.#gate({ caller: channel.remoteHost, service: copyNotices.loginSeen, roles: ['access'] }) === undefined;
+  #isFrontEnd({ channel }: Rpc, roles: Parameters<Gate>[0]['roles'] = ['access']): boolean {
+    return this.#gate({ caller: channel.remoteHost, service: copyNotices.loginSeen, roles }) === undefined;
   }
 }

@@ -105,6 +105,7 @@ export async function openRole(dataFolder: string, role: 'hub' | 'access'): Prom
   const imap = localSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock);
   const domainLimits = localSettings(hostFiles.domainLimits(dataFolder), {}, machineClock);
   const accountPolicy = localSettings(hostFiles.accountPolicy(dataFolder), defaultAccountPolicy, machineClock);
+  const lastLogins = new LastLogins({ ...lastLoginFiles(dataFolder, role, place), clock: machineClock, logger });
   const authenticator = new Authenticator({
     finders,
     place: groups.place,
@@ -116,6 +117,7 @@ export async function openRole(dataFolder: string, role: 'hub' | 'access'): Prom
     checkImported: checkInThread,
     sharedState,
     loginKey: watchDerivedKey(dataFolder, 'logins', logger),
+    earlierAddresses: (guid) => lastLogins.recent({ guid, addresses: [] }).map(({ from }) => from),
     wantsScram: () => wantsScram(imap(), people),
     requiresSecondFactor: () => accountPolicy().requiresSecondFactor,
     clock: machineClock,
@@ -127,7 +129,7 @@ export async function openRole(dataFolder: string, role: 'hub' | 'access'): Prom
   const certificate = readClientCertificate(certificates);
   const watchCertificate: RoleParts['watchCertificate'] = (onRenewed) =>
     watchClientCertificate({ ...certificates, shown: certificate, onRenewed });
-  const logins = loginParts(authenticator, lastLoginFiles(dataFolder, role, place), logger);
+  const logins = loginParts(authenticator, lastLogins);
   const report = (): RoleReport => ({
     traffic: logins.traffic.report(),
     ...(people.fault !== undefined && { directoryFault: people.fault, entryFault: people.entryFault ?? null }),
@@ -161,8 +163,7 @@ function lastLoginFiles(dataFolder: string, role: string, place: SiblingPlace | 
   return { path: pathOf(index), inherited: all.slice(count).filter((path) => existsSync(path)) };
 }
 
-function loginParts(authenticator: Authenticator, files: ReturnType<typeof lastLoginFiles>, logger: Logger) {
-  const lastLogins = new LastLogins({ ...files, clock: machineClock, logger });
+function loginParts(authenticator: Authenticator, lastLogins: LastLogins) {
   const sessions = new OpenSessions(authenticator, machineClock);
   const counts = { authenticator, traffic: new RoleTraffic(), lastLogins, sessions };
   return { ...counts, loginsBy: (protocol: LoginProtocol) => countedLogins(counts, protocol) };

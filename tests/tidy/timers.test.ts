@@ -13,6 +13,7 @@ const EXEMPT: Readonly<Record<string, string>> = {
   'src/access/imap/upload-space.ts': 'it runs only during uploads',
   'src/copy-api/client/copy-peer.ts': 'it computes its tick from the latest response',
   'src/copy-api/client/mailbox-list.ts': 'it polls only a copy that sends no changes',
+  'src/directory/login/attempt-queue.ts': 'polls only while a login waits',
   'src/integrations/ldap/organisation-directory.ts': 'it runs every 10 s',
   'src/mailbox/account/download.ts': 'it runs only during a download',
   'src/platform/archive/progress-limit.ts': 'a timeout of one transfer',

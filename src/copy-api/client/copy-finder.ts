@@ -52,6 +52,7 @@ export class CopyFinder implements ActiveCopySource {
   #active: ActiveCopy | undefined;
   #addresses: MailboxList | undefined;
   #onLoginSeen: ((body: Buffer) => void) | undefined;
+  #onLoginFailed: ((body: Buffer) => void) | undefined;
 
   constructor(options: CopyFinderOptions) {
     this.storageGroup = options.storageGroup;
@@ -108,6 +109,11 @@ export class CopyFinder implements ActiveCopySource {
     this.#onLoginSeen = listener;
   }
 
+  /** The same for their wrong passwords. */
+  onLoginFailed(listener: (body: Buffer) => void): void {
+    this.#onLoginFailed = listener;
+  }
+
   /** The state that each reachable copy reports, for status pages. */
   states(): readonly CopyState[] {
     return [...this.#peers.values()].flatMap((peer) => peer.connection?.state ?? []);
@@ -121,7 +127,10 @@ export class CopyFinder implements ActiveCopySource {
   #peer(host: string): CopyPeer {
     const { network, clock, logger, storageGroup, pace = directoryLimits } = this.#options;
     const endpoint = copyEndpoint(host, storageGroup);
-    const onLoginSeen = (body: Buffer): void => this.#onLoginSeen?.(body);
+    const logins = {
+      onLoginSeen: (body: Buffer) => this.#onLoginSeen?.(body),
+      onLoginFailed: (body: Buffer) => this.#onLoginFailed?.(body),
+    };
     const onAddresses = (from: Rpc, body: Buffer): void => {
       if (from === this.#active?.rpc) this.#addresses?.onChanged(body);
     };
@@ -149,7 +158,7 @@ export class CopyFinder implements ActiveCopySource {
       [name]: async (body: Buffer) =>
         response.encode((await this.senderGroups?.(request.decode(body))) ?? { guids: [], isComplete: false }),
     };
-    return new CopyPeer({ network, handlers, clock, logger, endpoint, pace, onLoginSeen, onAddresses, onChange });
+    return new CopyPeer({ network, handlers, clock, logger, endpoint, pace, ...logins, onAddresses, onChange });
   }
 
   #reconsider(): void {

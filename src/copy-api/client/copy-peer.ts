@@ -25,6 +25,7 @@ export interface CopyPeerOptions {
   /** The handlers for the copy's requests, on every channel. */
   readonly handlers: Readonly<Record<string, RpcHandler>>;
   readonly onLoginSeen: (body: Buffer) => void;
+  readonly onLoginFailed: (body: Buffer) => void;
   readonly onAddresses: (from: Rpc, body: Buffer) => void;
 }
 
@@ -81,6 +82,7 @@ export class CopyPeer {
           [copyNotices.takesEverything]: (body) => rpc === this.#rpc && this.takingEverything.add(body.toString()),
           [copyNotices.roomChanged]: () => this.takingEverything.clear(),
           [copyNotices.loginSeen]: this.#options.onLoginSeen,
+          [copyNotices.loginFailed]: this.#options.onLoginFailed,
           [copyNotices.addresses]: (body) => this.#options.onAddresses(rpc, body),
         },
         onClose: (reason) => this.#lost(rpc, reason),

@@ -1,6 +1,6 @@
 /**
  * Authenticates logins. The active copy stores the hash, and this process checks the password. Hashing is slow, so it
- * is rationed (hash-scheduler.ts), and failures delay their address. An unknown user costs the same as a known one.
+ * is rationed (hash-scheduler.ts), and so are guesses (login-guard.ts). An unknown user costs the same as a known one.
  *
  * A user without a local password may have one in the user directory; a local one is never tried there. A correct
  * password is then recognised without hashing (known-logins.ts). An app password works for either kind, but only while
@@ -30,11 +30,11 @@ import { mailboxOfUser } from '../user-directory/mailbox-of-user.ts';
 import type { UserDirectory } from '../user-directory/user-directory.ts';
 import { askAboutAccounts, askForChangedAccounts } from './account-requests.ts';
 import { AccountWatch, type HeldAccount } from './account-watch.ts';
-import { FailureDelays } from './failure-delays.ts';
 import { HashScheduler } from './hash-scheduler.ts';
 import { splitImported } from './imported-credential.ts';
 import { ImportedLogins, type ImportedLoginsOptions } from './imported-logins.ts';
 import { KnownLogins } from './known-logins.ts';
+import { accountKeyOf, LoginGuard, type LoginGuardOptions } from './login-guard.ts';
 import { splitCredential } from './login-keys.ts';
 import { byAppPassword, type Credential, hasPassword, isOpen, type LoginMailbox, namesOf } from './login-mailbox.ts';
 import { splitNames, type TypedNames } from './login-names.ts';
@@ -65,6 +65,8 @@ export interface LoginRequest extends TypedNames {
   readonly isForPage?: boolean;
   /** The look-up of the user is repeated for as long as a failover may take. The password is still checked once. */
   readonly outlastsFailover?: boolean;
+  /** The password is that of a web session, so it is no guess. */
+  readonly isFromSession?: boolean;
 }
 
 export const authenticationLimits = {
@@ -93,6 +95,7 @@ const MAX_USER_CHARACTERS = 512;
 export interface AuthenticatorOptions
   extends KnownGroups,
     Pick<ImportedLoginsOptions, 'checkImported'>,
+    Pick<LoginGuardOptions, 'earlierAddresses'>,
     SharingOptions {
   /** The domain for user names that have none. */
   readonly mainDomain?: string | undefined;
@@ -101,9 +104,7 @@ export interface AuthenticatorOptions
     readonly directory: UserDirectory;
     readonly acceptedDomains: readonly string[];
   };
-  /**
-   * The key for known-logins.ts, which all front ends of the cluster share. Without it, this one uses a private key.
-   */
+  /** The key for hashes of passwords, which all front ends share. Without it, this one uses a private key. */
   readonly loginKey?: () => Buffer | undefined;
   /** Whether to offer SCRAM once all users have keys; false if absent. */
   readonly wantsScram?: () => boolean;
@@ -121,7 +122,7 @@ export class Authenticator {
   readonly scram: ScramLogins;
   readonly accounts: AccountWatch;
   readonly #options: AuthenticatorOptions;
-  readonly #delays: FailureDelays;
+  readonly #guard: LoginGuard;
   readonly #known: KnownLogins;
   /** Concurrent logins with the same credentials share one password check, also with sibling processes. */
   readonly #checks = new SingleFlight<string, Checked>();
@@ -137,7 +138,6 @@ export class Authenticator {
   constructor(options: AuthenticatorOptions) {
     this.#options = options;
     const { sharedState = unshared } = options;
-    this.#delays = new FailureDelays(options.clock, sharedState);
     this.#checking = sharedState.counts('password checks');
     const { maxDirectoryChecks: most } = authenticationLimits;
     const directoryLimits = { ...authenticationLimits, maxConcurrentHashes: most, maxFirstHashes: most };
@@ -147,8 +147,10 @@ export class Authenticator {
     const { wantsScram = () => false, clock, finders } = options;
     const ownKey = options.random.bytes(32);
     const loginKey = (): Buffer => options.loginKey?.() ?? ownKey;
+    this.#guard = new LoginGuard({ ...options, key: loginKey });
     this.scram = new ScramLogins({
       ...options,
+      guard: this.#guard,
       isWanted: wantsScram,
       find: (user) => this.#findKeys(user),
       canonical: (user) => canonicalAddress(this.#addressOf(user)),
@@ -239,7 +241,7 @@ export class Authenticator {
 
   /** Refuses a login whose proof the caller found wrong, with the same delay as a wrong password. */
   refuse(remoteAddress: string): Promise<LoginResult> {
-    return this.#wrong(remoteAddress);
+    return this.#guard.refuse(remoteAddress);
   }
 
   /**
@@ -304,15 +306,16 @@ export class Authenticator {
   /** Called when a finder has been added to `finders`. */
   onStorageGroup(finder: CopyFinder): void {
     this.#known.listenTo(finder);
+    this.#guard.listenTo(finder);
   }
 
   /** Checks one login. `unavailable`: it cannot be checked at the moment. */
   async verify(request: LoginRequest): Promise<LoginResult> {
-    if (Buffer.byteLength(request.password) > MAX_PASSWORD_BYTES) return this.#wrong(request.remoteAddress);
+    if (Buffer.byteLength(request.password) > MAX_PASSWORD_BYTES) return this.#guard.refuse(request.remoteAddress);
     // This also runs for a wrong password, so that neither timing nor response distinguishes it from an unknown user.
     const result = await askAllGroups(this.#options, () => this.#verify(request), isWrong);
-    if (result === 'undecided') return this.#wrong(request.remoteAddress, 'unavailable');
-    return isWrong(result) ? this.#wrong(request.remoteAddress) : result;
+    if (result === 'undecided') return this.#guard.refuse(request.remoteAddress, 'unavailable');
+    return isWrong(result) ? this.#guard.refuse(request.remoteAddress) : result;
   }
 
   /**
@@ -322,42 +325,53 @@ export class Authenticator {
     const { finders, catchUp } = this.#options;
     const asked = [...finders];
     const knewAll = (await catchUp?.()) !== false && finders.every((finder) => asked.includes(finder));
-    return this.#wrong(remoteAddress, knewAll ? 'wrong' : 'unavailable');
+    return this.#guard.refuse(remoteAddress, knewAll ? 'wrong' : 'unavailable');
   }
 
   async #verify(request: LoginRequest): Promise<LoginResult> {
     const { user, mailbox } = splitNames(request);
     const person = await this.#identify({ ...request, user });
     if (person === 'unavailable') return { outcome: 'unavailable' };
+    if (person === 'limited') return await this.#guard.refuseUnchecked(request.remoteAddress);
     return person === undefined ? { outcome: 'wrong' } : await this.#enter(person, mailbox, request.isForPage);
   }
 
-  /**
-   * Finds the password's owner. A locked account fails like a wrong password, and as slowly, so a thief learns nothing.
-   */
-  async #identify(request: LoginRequest): Promise<LoginMailbox | undefined | 'unavailable'> {
+  /** Finds the password's owner. A locked account fails as slowly as a wrong password, so a thief learns nothing. */
+  async #identify(request: LoginRequest): Promise<LoginMailbox | undefined | 'unavailable' | 'limited'> {
     const address = this.#addressOf(request.user);
     const mailbox = await (request.outlastsFailover ? this.#findAcrossFailover(address) : this.#find(address));
     if (mailbox === 'unavailable') return mailbox;
-    const ofProvider = mailbox?.access.isProviderOnly ? byAppPassword(mailbox, request) : undefined;
-    if (isOpen(ofProvider)) return ofProvider;
+    const { password, ...who } = request;
+    const isAppPassword = hashOfAppPassword(password) !== undefined;
+    // An app password cannot be guessed, so it works whatever others have tried.
+    const device = isAppPassword ? await this.#byAppPassword(who, password, mailbox) : undefined;
+    if (device === 'unavailable' || isOpen(device)) return device;
+    const isForDirectory = !hasPassword(mailbox) && !isAppPassword && password !== '';
+    const check = async (): Promise<LoginMailbox | undefined | 'unavailable'> => {
+      const person = isForDirectory ? await this.#askDirectory(request, address) : undefined;
+      return person === 'unavailable' || isOpen(person) ? person : await this.#byLocalPassword(request, mailbox);
+    };
+    if (request.isFromSession) return await check();
+    const account = accountKeyOf(mailbox?.access.guid, address);
+    return await this.#guard.attempt({ ...request, account, isForDirectory }, check);
+  }
+
+  /** That of a directory user works while the directory has the user enabled. */
+  async #byAppPassword(who: Omit<LoginRequest, 'password'>, password: string, mailbox: LoginMailbox | undefined) {
+    const own =
+      hasPassword(mailbox) || mailbox?.access.isProviderOnly ? byAppPassword(mailbox, { password }) : undefined;
+    if (hasPassword(mailbox) || isOpen(own)) return own;
+    const person = await this.#askDirectory(who, this.#addressOf(who.user));
+    return person === 'unavailable' ? person : byAppPassword(person, { password });
+  }
+
+  async #byLocalPassword(request: LoginRequest, mailbox: LoginMailbox | undefined) {
     const found = hasPassword(mailbox) && isOpen(mailbox) ? mailbox : undefined;
-    const person = hasPassword(mailbox) ? byAppPassword(found, request) : await this.#findPerson(request, address);
-    if (person === 'unavailable' || isOpen(person)) return person;
     const phc = await this.#check(request, found);
     if (phc === undefined) return 'unavailable';
     if (phc === false || found === undefined) return undefined;
     this.scram.noteLogin({ ...found, phc }, request.password);
     return found;
-  }
-
-  /** Finds a directory user by password, or by app password while the directory has the user enabled. */
-  async #findPerson(request: LoginRequest, address: string): Promise<LoginMailbox | undefined | 'unavailable'> {
-    const { password, ...who } = request;
-    if (password === '') return undefined;
-    if (hashOfAppPassword(password) === undefined) return await this.#askDirectory(request, address);
-    const mailbox = await this.#askDirectory(who, address);
-    return mailbox === 'unavailable' ? mailbox : byAppPassword(mailbox, request);
   }
 
   /** Without a password it only checks that the user is enabled. */
@@ -396,9 +410,7 @@ export class Authenticator {
     }
   }
 
-  /**
-   * Trims the name, as phones add a space after autocompletion. Adds the main domain, which many scanners cannot send.
-   */
+  /** Trims the name, as phones add a space after it. Adds the main domain, which many scanners cannot send. */
   #addressOf(user: string): string {
     const { mainDomain } = this.#options;
     const name = user.trim();
@@ -410,18 +422,9 @@ export class Authenticator {
   async #findKeys(user: string): Promise<FoundLogin | undefined | 'unavailable'> {
     const mailbox = await this.#find(this.#addressOf(user));
     if (mailbox === 'unavailable' || !hasPassword(mailbox)) return mailbox === 'unavailable' ? mailbox : undefined;
-    return isOpen(mailbox) ? { ...mailbox, enter: (wanted) => this.#enter(mailbox, wanted) } : undefined;
-  }
-
-  /**
-   * `unavailable`: the user may be in a storage group that this front end does not know yet, and the client must not
-   * discard its password. The attempt may also be a guess, so it is delayed like one.
-   */
-  async #wrong(remoteAddress: string, outcome: 'wrong' | 'unavailable' = 'wrong'): Promise<LoginResult> {
-    const delayMs = this.#delays.failed(remoteAddress);
-    this.#options.logger.warn({ remoteAddress, delayMs }, 'login: wrong user or password');
-    await sleep(this.#options.clock, delayMs);
-    return { outcome };
+    return isOpen(mailbox)
+      ? { ...mailbox, guid: mailbox.access.guid, enter: (wanted) => this.#enter(mailbox, wanted) }
+      : undefined;
   }
 
   /** Finds the user in the first storage group that has her. `unavailable`: one that might have her did not respond. */

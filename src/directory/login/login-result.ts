@@ -12,4 +12,13 @@ export interface AcceptedLogin extends NamedMailbox {
 }
 
 /** `disabled`: the credentials are right, but the protocol is turned off for the user or the mailbox. */
-export type LoginResult = AcceptedLogin | { readonly outcome: 'wrong' | 'unavailable' | 'disabled' };
+export type LoginResult = AcceptedLogin | RefusedLogin;
+
+export interface RefusedLogin {
+  readonly outcome: 'wrong' | 'unavailable' | 'disabled';
+  /** With `unavailable`, after which a client keeps its password: too many wrong ones have come from its address. */
+  readonly isLimited?: true;
+}
+
+/** For the protocols that can tell a person why. */
+export const TOO_MANY_GUESSES = 'too many wrong passwords have come from your network. Try again in 15 minutes';

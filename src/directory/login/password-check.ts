@@ -22,6 +22,13 @@ export class PasswordCheck {
     return isRight && phc !== undefined;
   }
 
+  /** Like `isRight`, in the form that `GuessLimit` needs. */
+  async verdict(...check: Parameters<PasswordCheck['isRight']>): Promise<'right' | undefined | 'unavailable'> {
+    const isRight = await this.isRight(...check);
+    if (isRight === undefined) return 'unavailable';
+    return isRight ? 'right' : undefined;
+  }
+
   #dummyHash(): Promise<string> {
     this.#dummy ??= hashPassword(this.#random.bytes(16).toString('hex'), this.#random);
     return this.#dummy;

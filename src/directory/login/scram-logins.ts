@@ -14,6 +14,7 @@ import { call } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
 import { HashScheduler } from './hash-scheduler.ts';
+import { accountKeyOf, type LoginGuard } from './login-guard.ts';
 import { askWhetherKeysAreComplete, type Credential } from './login-keys.ts';
 import { splitNames } from './login-names.ts';
 import type { LoginResult } from './login-result.ts';
@@ -53,6 +54,7 @@ interface Login extends Credential {
 }
 
 export interface FoundLogin extends Login {
+  readonly guid: string;
   /** Call once the user is authenticated. `mailbox`: see login-names.ts. */
   readonly enter: (mailbox: string | undefined) => Promise<LoginResult>;
 }
@@ -64,6 +66,7 @@ export interface ScramLoginsOptions extends SharingOptions {
   readonly find: (user: string) => Promise<FoundLogin | undefined | 'unavailable'>;
   /** Returns the same text for every spelling of a user name. */
   readonly canonical: (user: string) => string;
+  readonly guard: LoginGuard;
   /** Resolves after the delay for a failed login. */
   readonly refuse: (remoteAddress: string) => Promise<LoginResult>;
   /** The secret from which the dummy keys of unknown users are derived. */
@@ -142,7 +145,7 @@ class ScramExchange implements LoginExchange {
   }
 
   async #onFirst(message: string): Promise<LoginStep> {
-    const { find, canonical, refuse, random, secret } = this.#options;
+    const { find, canonical, guard, refuse, random, secret } = this.#options;
     const first = readClientFirst(message);
     if (first === undefined) return refuse(this.#remoteAddress);
     const { user, mailbox } = splitNames(first);
@@ -151,7 +154,9 @@ class ScramExchange implements LoginExchange {
     const keys = parseScramKeys(login?.keys ?? '') ?? strangersKeys(canonical(user), secret());
     const serverFirst = printServerFirst(first, random.bytes(NONCE_BYTES).toString('base64'), keys);
     this.#next = async (final) => {
-      const response = answerClientFinal(final, { first, serverFirst, keys });
+      const attempt = { account: accountKeyOf(login?.guid, canonical(user)), remoteAddress: this.#remoteAddress };
+      const response = await guard.attempt(attempt, async () => answerClientFinal(final, { first, serverFirst, keys }));
+      if (response === 'limited') return guard.refuseUnchecked(this.#remoteAddress);
       if (response === undefined || login === undefined) return refuse(this.#remoteAddress);
       const result = await login.enter(mailbox);
       if (result.outcome !== 'ok') return result.outcome === 'wrong' ? refuse(this.#remoteAddress) : result;

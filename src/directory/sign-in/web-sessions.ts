@@ -150,7 +150,7 @@ export class WebSessions {
       return { storageGroup: finder.storageGroup, mailboxId, guid, phc, generation };
     const result = await (login === undefined
       ? authenticator.admit({ address, guid }, remoteAddress)
-      : authenticator.verify({ ...login, remoteAddress, isForPage: true }));
+      : authenticator.verify({ ...login, remoteAddress, isForPage: true, isFromSession: true }));
     if (result.outcome === 'unavailable') throw unreachable();
     return result.outcome === 'ok' && result.guid === guid ? authenticator.heldBy(result)[0] : undefined;
   }

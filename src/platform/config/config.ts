@@ -115,7 +115,7 @@ const clientPortsSchema = fields({
   selfService: v.exactOptional(port),
   /** The HTTP interface without TLS. */
   api: port,
-  /** The HTTP interface with TLS, or the users' pages after `Set-SelfServiceSettings -UsePort443`. Disabled if absent. */
+  /** The HTTP interface with TLS, or the users' pages with `usesPort443`. Disabled if absent. */
   apiTls: v.exactOptional(port),
   /** The HTTP interface with TLS while the users have `apiTls`. If absent, it is derived from `imap`. */
   console: v.exactOptional(port),

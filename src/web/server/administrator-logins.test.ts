@@ -9,6 +9,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { guessLimits } from '../../directory/login/guess-limit.ts';
 import { hashPassword } from '../../directory/login/password-hash.ts';
 import { AdministratorLogins } from './administrator-logins.ts';
 import { describeCatalog } from './command-catalog.ts';
@@ -55,6 +56,13 @@ test('administrator logins: name and password: in, whatever the letters of the n
   assert.deepEqual(await refusal('Anna', 'wrong'), [words, 100]);
   assert.deepEqual(await refusal('nobody', PASSWORD), [words, 200], 'a name that nobody has looks the same');
   assert.deepEqual(await refusal('Anna', 'x'.repeat(5_000)), [words, 400]);
+});
+
+test('administrator logins: too many wrong passwords: that address is refused the right one, and another is not', async () => {
+  const { logins, refusal } = open({ Anna: { role: 'view', credential } });
+  for (let count = 0; count < guessLimits.perPair; count++) await refusal(count % 2 ? 'ANNA ' : 'anna', `${count}`);
+  assert.match((await refusal('Anna', PASSWORD))[0], /too many wrong passwords/);
+  assert('session' in (await logins.logIn({ name: 'Anna', password: PASSWORD }, { ...place, remoteAddress: '::1' })));
 });
 
 test('administrator logins: with a key: the password alone opens nothing, and each question is good once', async () => {

@@ -1,7 +1,7 @@
 /**
  * Logs administrators in by name. Passwords are checked like those of mailboxes, through a queue and with the same
- * delays after a wrong one. A registered security key is checked next. An unknown name takes as long as a wrong
- * password and gets the same response.
+ * limits on wrong ones. A registered security key is checked next. An unknown name takes as long as a wrong password
+ * and gets the same response.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -10,6 +10,8 @@ import type { Random } from '../../base/random.ts';
 import { keyOf } from '../../cluster/register/configuration/administrators.ts';
 import type { AdministratorRecord, SecurityKey } from '../../cluster/register/document-records.ts';
 import { FailureDelays } from '../../directory/login/failure-delays.ts';
+import { GuessLimit } from '../../directory/login/guess-limit.ts';
+import { TOO_MANY_GUESSES } from '../../directory/login/login-result.ts';
 import { PasswordCheck } from '../../directory/login/password-check.ts';
 import { MAX_PASSWORD_BYTES } from '../../directory/login/password-hash.ts';
 import type { SecurityKeys } from './security-keys.ts';
@@ -38,12 +40,14 @@ export class AdministratorLogins implements LoginService {
   readonly #options: AdministratorLoginsOptions;
   readonly #sessions: Sessions;
   readonly #delays: FailureDelays;
+  readonly #guesses: GuessLimit;
   readonly #passwords: PasswordCheck;
 
   constructor(options: AdministratorLoginsOptions) {
     this.#options = options;
     this.#sessions = new Sessions(options);
     this.#delays = new FailureDelays(options.clock);
+    this.#guesses = new GuessLimit(options);
     this.#passwords = new PasswordCheck(hashLimits, options.random);
   }
 
@@ -62,7 +66,7 @@ export class AdministratorLogins implements LoginService {
 
   async logIn(given: { name: string; password: string }, place: BrowserPlace): Promise<NewSession | KeyChallenge> {
     const found = this.#find(given.name);
-    if (!(await this.#isRight(given.password, found?.record, place)) || found === undefined)
+    if (!(await this.#isRight(given, found?.record, place)) || found === undefined)
       throw await this.#refusal(place, 'wrong name or password');
     const { name, record } = found;
     if (record.keys === undefined || record.keys.length === 0) return this.#begin(name, record, place);
@@ -109,18 +113,26 @@ export class AdministratorLogins implements LoginService {
     return this.#sessions.begin(name, record);
   }
 
-  /** Problem('Busy') */
-  async #isRight(password: string, record: AdministratorRecord | undefined, place: BrowserPlace): Promise<boolean> {
+  /** Problem('Busy' | 'LoginThrottled') */
+  async #isRight(
+    { name, password }: { name: string; password: string },
+    record: AdministratorRecord | undefined,
+    place: BrowserPlace,
+  ): Promise<boolean> {
     if (Buffer.byteLength(password) > MAX_PASSWORD_BYTES) return false;
-    const isRight = await this.#passwords.isRight(password, record?.credential, place.remoteAddress);
-    if (isRight !== undefined) return isRight;
+    const { remoteAddress } = place;
+    const verdict = await this.#guesses.attempt({ account: keyOf(name.trim()), password, remoteAddress }, () =>
+      this.#passwords.verdict(password, record?.credential, remoteAddress),
+    );
+    if (verdict === 'limited') throw await this.#refusal(place, TOO_MANY_GUESSES, 'LoginThrottled');
+    if (verdict !== 'unavailable') return verdict === 'right';
     throw temporaryProblem('Busy', 'Cannot log in: too many logins are in progress. Try again in a minute.');
   }
 
-  async #refusal({ remoteAddress }: BrowserPlace, reason: string): Promise<Problem> {
+  async #refusal({ remoteAddress }: BrowserPlace, reason: string, code = 'LoginRefused'): Promise<Problem> {
     const delayMs = this.#delays.failed(remoteAddress);
     this.#options.logger.warn({ remoteAddress, delayMs, reason }, 'an administrator could not log in');
     await sleep(this.#options.clock, delayMs);
-    return new Problem('LoginRefused', `Cannot log in: ${reason}.`);
+    return new Problem(code, `Cannot log in: ${reason}.`);
   }
 }

@@ -84,6 +84,7 @@ const statusOfProblem: Readonly<Record<string, number>> = {
   PermissionDenied: 403,
   OriginRefused: 403,
   HostRefused: 421,
+  LoginThrottled: 429,
   MailboxExists: 409,
   MoveRefused: 409,
 };

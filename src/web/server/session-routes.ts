@@ -27,7 +27,7 @@ export interface NamedKey {
   readonly addedMs: number;
 }
 
-/** All throw Problems: 'LoginRefused', 'KeyRefused', 'Busy'. */
+/** All throw Problems: 'LoginRefused', 'LoginThrottled', 'KeyRefused', 'Busy'. */
 export interface LoginService {
   /** Undefined if the session is unknown or has ended. */
   callerOf(session: string): ApiCaller | undefined;

@@ -12,6 +12,7 @@ const complete: Readonly<Record<string, string>> = {
   SecondFactorNotFound: 'Ihr Konto hat keinen zweiten Faktor mehr. Laden Sie die Seite neu.',
   CodeWrong: 'Der Code ist falsch. Geben Sie den aktuellen ein und prüfen Sie die Uhr Ihres Geräts.',
   CodeUsed: 'Dieser Code wurde schon verwendet. Warten Sie auf den nächsten.',
+  LoginThrottled: 'Aus Ihrem Netzwerk kamen zu viele falsche Passwörter. Versuchen Sie es in 15 Minuten erneut.',
   CodeThrottled: 'Zu viele falsche Codes. Versuchen Sie es später erneut oder mit einem Wiederherstellungscode.',
   ProviderNeeded: 'Ihr Konto braucht einen zweiten Faktor. Melden Sie sich per Single Sign-on an.',
   RecentLoginNeeded:

@@ -1,4 +1,5 @@
 /** What JMAP, CalDAV and CardDAV do with every request: it is authenticated and counted before its body is read. */
+
 import { once } from 'node:events';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { AssertionError } from '../../../base/assert.ts';
@@ -6,6 +7,7 @@ import type { Cancel } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { errorCode, isProblem, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { SessionClaim } from '../../../copy-api/accounts/sign-in-methods.ts';
+import { type RefusedLogin, TOO_MANY_GUESSES } from '../../../directory/login/login-result.ts';
 import { type RequestKind, requestKinds } from './limits.ts';
 import type { RequestSlots } from './request-slots.ts';
 
@@ -24,9 +26,7 @@ export interface UserRequest {
   readonly unchecked?: { readonly claim: SessionClaim; readonly check: () => Promise<UserRequest['user']> } | undefined;
 }
 
-type Login =
-  | (UserRequest['user'] & Pick<UserRequest, 'watch'> & { readonly outcome: 'ok' })
-  | { readonly outcome: 'wrong' | 'disabled' | 'unavailable' };
+type Login = (UserRequest['user'] & Pick<UserRequest, 'watch'> & { readonly outcome: 'ok' }) | RefusedLogin;
 
 export interface ProtocolOptions {
   readonly isEnabled: () => boolean;
@@ -110,6 +110,7 @@ async function logIn({ name, isEnabled, authenticate, disabled }: HttpProtocol, 
   if (login.outcome === 'ok') return login;
   if (login.outcome === 'disabled') throw disabled();
   // After a 401, clients discard the saved password.
+  if (login.isLimited) throw temporaryProblem('Busy', `Cannot check a login: ${TOO_MANY_GUESSES}.`);
   if (login.outcome === 'unavailable')
     throw temporaryProblem('Busy', 'Cannot check a login: no copy or directory responds.');
   throw new Problem('Unauthorized', 'Cannot log in: the credentials are missing or wrong, or the session has ended.');

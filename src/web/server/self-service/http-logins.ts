@@ -3,6 +3,7 @@ import type { Cancel } from '../../../base/clock.ts';
 import { isProblem } from '../../../base/problem.ts';
 import { unshared } from '../../../base/shared/shared-state.ts';
 import type { LoginRequest } from '../../../directory/login/authentication.ts';
+import type { RefusedLogin } from '../../../directory/login/login-result.ts';
 import { parseAppToken } from '../../../directory/sign-in/tokens.ts';
 import type { StoredSession, WebSessions } from '../../../directory/sign-in/web-sessions.ts';
 import type { LoginProtocol } from '../../../settings/protocol-settings.ts';
@@ -21,7 +22,7 @@ export interface HttpUser {
 }
 
 /** The HTTP status is 401 for `wrong`, 403 for `disabled` and 503 for `unavailable`. */
-export type HttpLogin = HttpUser | { readonly outcome: 'wrong' | 'disabled' | 'unavailable' };
+export type HttpLogin = HttpUser | RefusedLogin;
 
 export type Authenticate = (
   authorization: string | undefined,

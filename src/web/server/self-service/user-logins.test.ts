@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { guessLimits } from '../../../directory/login/guess-limit.ts';
 import { moveMailbox, PASSWORD } from '../../../directory/testing/login-world.ts';
 import { ANNA, BO, HOST, pageWorld } from './testing/page-world.ts';
 import { softwarePasskey } from './testing/software-passkey.ts';
@@ -178,4 +179,13 @@ test("self-service: new password: the organisation's minimum is shown and enforc
   assert.equal((await ask(session, 'mailbox')).leastPasswordCharacters, 14);
   await assert.rejects(ask(session, 'change-password', { current: PASSWORD, next: 'x'.repeat(13) }), /fewer than 14/);
   await ask(session, 'change-password', { current: PASSWORD, next: 'x'.repeat(14) });
+});
+
+test('user logins: too many wrong passwords: the page says so, and HTTP clients keep their password', async () => {
+  const { post, http } = await pageWorld();
+  const basic = (password: string) => `Basic ${Buffer.from(`${ANNA}:${password}`).toString('base64')}`;
+  for (let count = 0; count < guessLimits.perPair; count++) await http(basic(`${count}`));
+  const response = await post('', 'log-in', { name: ANNA, password: PASSWORD });
+  assert.deepEqual([response.statusCode, response.json().error.code], [429, 'LoginThrottled']);
+  assert.deepEqual(await http(basic(PASSWORD)), { outcome: 'unavailable', isLimited: true });
 });

@@ -16,7 +16,7 @@ import type { KnownGroups } from '../../../directory/known-groups.ts';
 import { type Authenticator, authenticationLimits } from '../../../directory/login/authentication.ts';
 import { networkOf } from '../../../directory/login/failure-delays.ts';
 import { HashScheduler } from '../../../directory/login/hash-scheduler.ts';
-import type { LoginResult } from '../../../directory/login/login-result.ts';
+import { type LoginResult, type RefusedLogin, TOO_MANY_GUESSES } from '../../../directory/login/login-result.ts';
 import { MAX_PASSWORD_BYTES } from '../../../directory/login/password-hash.ts';
 import { unreachable } from '../../../directory/sign-in/account-finder.ts';
 import { type LinkRefusal, linkedAccount, type ProviderUser } from '../../../directory/sign-in/provider-links.ts';
@@ -197,13 +197,13 @@ export class UserLogins {
     // A directory may accept only the user name, and the address of the login may be another user's by now.
     const user = stored.directoryName ?? (await mailbox.read(ownerMethods.mailbox, {})).address;
     const login = await authenticator.verify({ user, password, remoteAddress, isForPage: true });
-    if (login.outcome === 'unavailable') throw unreachable();
+    if (login.outcome === 'unavailable') throw notChecked(login);
     const [held] = login.outcome === 'ok' && login.appPassword === undefined ? authenticator.heldBy(login) : [];
     return held?.guid === mailbox.owner.guid;
   }
 
   async #begin(login: LoginResult, whyNot: string, origin: SessionOrigin): Promise<Entered> {
-    if (login.outcome !== 'ok') throw login.outcome === 'wrong' ? refused(whyNot) : unreachable();
+    if (login.outcome !== 'ok') throw login.outcome === 'wrong' ? refused(whyNot) : notChecked(login);
     const [account] = this.#options.authenticator.heldBy(login);
     const { token, next } = await this.#sessions.begin(present(account, 'An accepted login holds an account'), origin);
     return next === 'done' ? { session: token } : { session: '', pending: { ticket: token, next } };
@@ -223,6 +223,10 @@ function passwordFault(password: string, minimum: number): string | undefined {
   if (Buffer.byteLength(password) > MAX_PASSWORD_BYTES) return 'the new one is too long. Choose a shorter one';
   const isPlain = password.isWellFormed() && !/\p{Cc}/u.test(password);
   return isPlain ? undefined : 'the new one has a character that mail programs cannot send. Choose another';
+}
+
+function notChecked({ isLimited }: RefusedLogin): Problem {
+  return isLimited ? new Problem('LoginThrottled', `Cannot check the password: ${TOO_MANY_GUESSES}.`) : unreachable();
 }
 
 function refused(state: string): Problem {
