@@ -63,7 +63,7 @@ test('contents: what was found out about the sender: is shown', async () => {
   assert.ok(shown.includes('\r\nAuthentication-Results: example.test; spf=pass\r\nReceived: '));
 });
 
-test('contents: spam: goes into the folder Junk, and says why; without such a folder into the inbox', async () => {
+test('contents: spam: goes into the folder Junk, and says why; a deleted one is created again', async () => {
   const { store } = makeWorld();
   const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
   const deliver = async (id: number, spam: string) => {
@@ -78,7 +78,8 @@ test('contents: spam: goes into the folder Junk, and says why; without such a fo
   assert.match(store.body(store.message(inbox.id, 1)?.bodyId ?? 0).toString(), /\r\nX-Spam-Status: No, score=1\.0 /);
   await store.deleteFolder(mailbox.id, 'Junk');
   await deliver(3, 'Yes, score=7.0 required=6.0');
-  assert.deepEqual(counts(), ['INBOX 2']);
+  assert.deepEqual(counts(), ['INBOX 1', 'Junk 1']);
+  assert.equal(store.folderByName(mailbox.id, 'Junk')?.specialUse, '\\Junk');
 });
 
 test('contents: a message too long to be kept in memory: its pieces are those of both as one', () => {

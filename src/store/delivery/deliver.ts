@@ -11,7 +11,6 @@ import { DAY_MS } from '../../base/units.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { INBOX, specialUseCalled } from '../../mail/mailbox-name.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
-import type { Filing } from '../../mail/sieve/actions.ts';
 import { type Answered, printFailureNotice } from '../../mail/sieve/replies.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits } from '../../mail/transit/delivery.ts';
 import { isSentCopy, withSharedId } from '../../mail/transit/delivery-trace.ts';
@@ -33,7 +32,7 @@ import type { DeliveryOptions } from './delivery-options.ts';
 import { GroupSenders } from './group-senders.ts';
 import { keptUnderHold, purgedFate } from './hidden-copies.ts';
 import { type LongDeliveries, LongDelivery } from './long-delivery.ts';
-import { type DeliveryPlan, type FateOf, planDelivery } from './plan-delivery.ts';
+import { type DeliveryPlan, type FateOf, folderFor, planDelivery, type WantedFolder } from './plan-delivery.ts';
 import { PurgedMail } from './purged-mail.ts';
 
 const NO_SITE: MailSite = { acceptedDomains: [] };
@@ -46,8 +45,6 @@ export interface DeliveryParts {
   readonly longDeliveries: LongDeliveries;
   readonly store: Pick<MailStore, 'createFolder' | 'setSubscribed' | 'folderByName' | 'returnMessage'>;
 }
-
-type WantedFolder = Pick<Filing, 'folder' | 'specialUse'>;
 
 interface Failure {
   readonly mailbox: Mailbox;
@@ -157,21 +154,20 @@ export class Deliverer {
   }
 
   #fateOf(state: PlanContext): FateOf {
-    return (landing, arrival) => {
+    return (landing, arrival, missing) => {
       if (this.#purged.isPurgedIn(state, landing.mailbox)) return purgedFate(state, landing, this.#serverFolders);
       if (isSentCopy(this.#delivery.trace)) return this.#inSentFolder(state, landing);
+      if (missing !== undefined) this.#willCreate(landing.mailbox.id, missing);
       const fate = keptUnderHold(state, landing, this.#byScripts(state, landing, arrival), this.#serverFolders);
       return this.#pending.withPending(state, landing, fate);
     };
   }
 
   /** The copy of a delegate's mail runs no script, and changes no calendar. */
-  #inSentFolder({ queries }: PlanContext, { mailbox: { id }, folder: inbox }: Landing): Fate {
-    const sent =
-      queries.folders(id).find(({ specialUse }) => specialUse === SENT.specialUse) ??
-      queries.folderByName(id, SENT.folder);
+  #inSentFolder(state: PlanContext, { mailbox: { id }, folder: inbox }: Landing): Fate {
+    const sent = folderFor(state, id, SENT);
     if (sent === undefined) this.#willCreate(id, SENT);
-    else if (hasClientCopy(queries, sent, this.#delivery))
+    else if (hasClientCopy(state.queries, sent, this.#delivery))
       return { ...unruledFate(sent), filed: [], discardedBy: 'the check for duplicates in Sent' };
     const folder = sent ?? inbox;
     return { ...unruledFate(folder), filed: [{ folder, name: folder.name, flags: FLAG_SEEN, keywords: [] }] };

@@ -12,6 +12,7 @@ import { assert } from '../../base/assert.ts';
 import { advance, type Steps } from '../../base/async/turns.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
+import type { Filing } from '../../mail/sieve/actions.ts';
 import {
   type Delivery,
   type DeliveryResult,
@@ -60,8 +61,12 @@ export interface DeliveryPlan {
   readonly results: readonly DeliveryResult[];
 }
 
-/** Runs the scripts of a mailbox on the message. */
-export type FateOf = (landing: Landing, arrival: Omit<Arrival, 'mailboxId'>) => Fate;
+export type WantedFolder = Pick<Filing, 'folder' | 'specialUse'>;
+
+/** Runs the scripts of a mailbox on the message. `missing`: the folder in which it should have landed. */
+export type FateOf = (landing: Landing, arrival: Omit<Arrival, 'mailboxId'>, missing?: WantedFolder) => Fate;
+
+const JUNK = { folder: 'Junk', specialUse: '\\Junk' } as const;
 
 export function* planDelivery(
   state: PlanContext,
@@ -131,7 +136,7 @@ interface Incoming {
   /** The trace fields that are prepended for every mailbox reached through this name. */
   readonly fields: Buffer;
   readonly sizeBytes: number;
-  /** Junk goes into the Junk folder, if there is one, and is not forwarded. */
+  /** Junk goes into the Junk folder, and is not forwarded. */
   readonly isJunk: boolean;
   readonly listed: ListedSenders;
   readonly hops: number;
@@ -254,12 +259,13 @@ class SharePlanner implements Gates {
     const [state, room] = [this.#present, this.#room];
     const { recipient, name, fields, sizeBytes, isJunk, listed, hops, fateOf } = this.#incoming;
     const verdict = listed.verdictFor(each.mailbox, name);
-    const { mailbox, inbox: folder } = (verdict?.isBlocked ?? isJunk) ? withJunkFolder(state, each) : each;
+    const { mailbox } = each;
+    const wanted = (verdict?.isBlocked ?? isJunk) ? folderFor(state, mailbox.id, JUNK) : each.inbox;
     const isNamed = mailbox.id === this.#named?.id;
     const namedAs = isNamed && isOwnName(state, mailbox, name) ? name : undefined;
     const landing = {
       mailbox,
-      folder,
+      folder: wanted ?? each.inbox,
       namedAs,
       sizeBytes,
       // Allowed spam is still not redirected: its trace has the spam status, so no hub would send it.
@@ -269,7 +275,7 @@ class SharePlanner implements Gates {
       forwarding,
       isKeeper: isKeeper(recipient),
     };
-    const ruled = fateOf(landing, { name, head: fields, isKeeper: landing.isKeeper });
+    const ruled = fateOf(landing, { name, head: fields, isKeeper: landing.isKeeper }, wanted ? undefined : JUNK);
     const fate = verdict === undefined ? ruled : { ...ruled, notes: [verdict.note, ...ruled.notes] };
     room.redirects -= fate.redirects.length;
     room.replies -= (fate.reply === undefined ? 0 : 1) + (fate.notifications?.length ?? 0);
@@ -389,9 +395,10 @@ function* withInboxes({ queries }: PlanContext, mailboxes: readonly Mailbox[]): 
   return { recipients, away: [], fallbacks: [] };
 }
 
-function withJunkFolder({ queries }: PlanContext, { mailbox, inbox }: Recipient): Recipient {
-  const junk = queries.folders(mailbox.id).find(({ specialUse }) => specialUse === '\\Junk');
-  return { mailbox, inbox: junk ?? inbox };
+/** The folder with this special use, or else with this name. */
+export function folderFor({ queries }: PlanContext, mailboxId: number, wanted: WantedFolder): Folder | undefined {
+  const special = queries.folders(mailboxId).find(({ specialUse }) => specialUse === wanted.specialUse);
+  return special ?? queries.folderByName(mailboxId, wanted.folder);
 }
 
 /**
