@@ -77,7 +77,7 @@ async function postmasterFault(context: AdminContext, facts: ClusterFacts): Prom
   try {
     const named = await postmasterAddress(context, configuredPostmaster(facts.document));
     const customers = customersOf(facts.document);
-    const rules = { tagSeparator: '', postmaster: () => named, administrators: () => customers, domains };
+    const rules = { tagSeparator: '', postmaster: () => named, customers: () => customers, domains };
     const namesOf = (domain: string) => recipientNames({ localPart: POSTMASTER, domain }, rules);
     const isRead = await readers(context, groups, new Set(domains.flatMap(namesOf)));
     // The first mailbox that exists takes the mail.

@@ -71,3 +71,15 @@ test('postmaster: nobody reads its mail: the health check says so, until somebod
     code: 'MailboxNotFound',
   });
 });
+
+test("postmaster: the only one is a customer's: the health check says that nobody reads the others' mail", async () => {
+  const cluster = new FakeCluster();
+  cluster.acceptedDomains = ['example.test', 'firm.test'];
+  cluster.described = { acceptedDomains: cluster.acceptedDomains };
+  const fault = async () =>
+    (await run(cluster, 'Test-ReplicationHealth', {})).find((row) => row['Check'] === 'PostmasterMailbox')?.['Error'];
+  await run(cluster, 'New-Mailbox', { Identity: 'postmaster@firm.test', Password: 'secret' });
+  assert.equal(await fault(), null);
+  await run(cluster, 'Set-AcceptedDomain', { Identity: 'firm.test', Customer: 'Firm' });
+  assert.match(String(await fault()), /^nobody can read mail to postmaster@example\.test/);
+});
