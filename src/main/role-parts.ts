@@ -118,6 +118,7 @@ export async function openRole(dataFolder: string, role: 'hub' | 'access'): Prom
     sharedState,
     loginKey: watchDerivedKey(dataFolder, 'logins', logger),
     earlierAddresses: (guid) => lastLogins.recent({ guid, addresses: [] }).map(({ from }) => from),
+    limitsGuesses: () => accountPolicy().limitsGuesses,
     wantsScram: () => wantsScram(imap(), people),
     requiresSecondFactor: () => accountPolicy().requiresSecondFactor,
     clock: machineClock,

@@ -15,6 +15,12 @@ export const accountPolicySettings = {
     description:
       'The minimum number of characters in a new password: 8 in a new cluster. Existing passwords keep working.',
   },
+  limitsGuesses: {
+    name: 'LimitPasswordGuesses',
+    kind: 'truth',
+    byDefault: true,
+    description: 'Whether many wrong passwords for a user stop their address. false: they only delay the responses.',
+  },
   quotaNotifications: {
     name: 'QuotaNotificationSchedule',
     kind: 'word',

@@ -52,6 +52,7 @@ test("account policy: a domain administrator: reads it, and sets only her own us
     QuotaNotificationSchedule: 'Never',
     RequireSecondFactor: false,
     CalendarPublishingEnabled: false,
+    LimitPasswordGuesses: true,
   };
   assert.deepEqual(await run('Get-OrganizationConfig', {}, 'a.test'), [defaults]);
   await assert.rejects(run('Set-OrganizationConfig', defaults, 'a.test'), { code: 'PermissionDenied' });

@@ -95,7 +95,7 @@ const MAX_USER_CHARACTERS = 512;
 export interface AuthenticatorOptions
   extends KnownGroups,
     Pick<ImportedLoginsOptions, 'checkImported'>,
-    Pick<LoginGuardOptions, 'earlierAddresses'>,
+    Pick<LoginGuardOptions, 'earlierAddresses' | 'limitsGuesses'>,
     SharingOptions {
   /** The domain for user names that have none. */
   readonly mainDomain?: string | undefined;

@@ -37,7 +37,9 @@ async function world() {
 test('login guard: every name of the account, every mechanism and every front end: share one limit', async () => {
   const { first, groups, clock, anna, done, plain, scram, guess } = await world();
   const finders = groups.map(({ copies }) => copies.finder());
-  const other = new Authenticator({ finders, clock, random: new SeededRandom(5), logger: silentLogger });
+  let isLimited = true;
+  const parts = { finders, clock, random: new SeededRandom(5), logger: silentLogger };
+  const other = new Authenticator({ ...parts, limitsGuesses: () => isLimited });
   await settle();
   await first.store.recipients.rename(anna.id, { added: ['info@example.test'] });
   const names = [ANNA, 'ANNA ', 'info', `${ANNA}/other@example.test`];
@@ -47,6 +49,8 @@ test('login guard: every name of the account, every mechanism and every front en
   assert.equal(await done(scram(ANNA, PASSWORD)), 'limited');
   assert.equal(await done(plain(ANNA, PASSWORD, STRANGER, other)), 'limited');
   assert.equal(await done(plain(ANNA, PASSWORD, HOME, other)), 'ok');
+  isLimited = false;
+  assert.equal(await done(plain(ANNA, PASSWORD, STRANGER, other)), 'ok');
   const { password } = await first.store.recipients.access.addAppPassword(anna.id, 'Phone');
   assert.equal(await done(plain(ANNA, password)), 'ok');
 });

@@ -15,6 +15,8 @@ import type { LoginResult } from './login-result.ts';
 export interface LoginGuardOptions extends Omit<GuessLimitOptions, 'onFailure'> {
   readonly finders: readonly CopyFinder[];
   readonly logger: Logger;
+  /** True if absent. */
+  readonly limitsGuesses?: (() => boolean) | undefined;
 }
 
 export class LoginGuard {
@@ -27,7 +29,8 @@ export class LoginGuard {
     this.#options = options;
     this.#delays = new FailureDelays(options.clock, options.sharedState);
     this.#limit = new GuessLimit({ ...options, onFailure: (failure) => this.#announce(failure) });
-    this.attempt = this.#limit.attempt.bind(this.#limit);
+    this.attempt = (attempt, check) =>
+      options.limitsGuesses?.() === false ? check() : this.#limit.attempt(attempt, check);
     for (const finder of options.finders) this.listenTo(finder);
   }
 

@@ -149,7 +149,13 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   },
   'Set-OrganizationConfig': {
     command: 'Get-OrganizationConfig',
-    columns: ['MinPasswordLength', 'QuotaNotificationSchedule', 'RequireSecondFactor', 'CalendarPublishingEnabled'],
+    columns: [
+      'MinPasswordLength',
+      'LimitPasswordGuesses',
+      'QuotaNotificationSchedule',
+      'RequireSecondFactor',
+      'CalendarPublishingEnabled',
+    ],
   },
   'Set-SelfServiceSettings': {
     command: 'Get-SelfServiceSettings',

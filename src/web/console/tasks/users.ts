@@ -148,6 +148,11 @@ export const editAccountPolicy = (current: Row): Task => ({
       cleared: '1',
     },
     {
+      name: 'LimitPasswordGuesses',
+      label: 'Limit wrong passwords',
+      help: 'An address that keeps guessing is refused for 15 minutes. The user can still log in elsewhere.',
+    },
+    {
       name: 'QuotaNotificationSchedule',
       label: 'Quota warnings by mail',
       help: 'Sent above the warning quota or, without one, above 90% of the quota.',
