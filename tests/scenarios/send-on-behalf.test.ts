@@ -216,7 +216,9 @@ test('send on behalf: JMAP: at once, scheduled or undone, from either account: a
   assert.deepEqual([subjectsOf(BO).sort(), subjectsOf(INFO, 'Sent').sort()], [all, all]);
   assert.deepEqual(messagesOf(BO).map(sendersIn), Array(5).fill([`Sender: <${ANNA}>`]));
   const delegations = async () =>
-    (await call(ANNA, 'Identity/get', { properties: ['delegation'] })).list.map((each: { delegation: unknown }) => each.delegation);
+    (await call(ANNA, 'Identity/get', { properties: ['delegation'] })).list.map(
+      (each: { delegation: unknown }) => each.delegation,
+    );
   const accountId = accountIdOf(access.userAt(INFO));
   assert.deepEqual(await delegations(), [null, { accountId, isOnBehalf: true }]);
   await run('Add-MailboxPermission', { Identity: INFO, User: ANNA, SendAs: true });

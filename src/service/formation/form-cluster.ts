@@ -316,12 +316,12 @@ function writeConfigurationIn(dataFolder: string, config: HostConfig): void {
   replaceFile(path, text);
 }
 
-/** The key of the certificate that was issued for the host. */
 /** Keeps the console off port 443 until the host has read the register. */
 export function writePort443Note(dataFolder: string): void {
   replaceFile(hostFiles.selfService(dataFolder), JSON.stringify({ usesPort443: true }));
 }
 
+/** The key of the certificate that was issued for the host. */
 function keyIn(dataFolder: string): string {
   const { certificate } = readIdentity(resolve(dataFolder, identityFolders.host));
   return keyOfCertificate(new X509Certificate(certificate));

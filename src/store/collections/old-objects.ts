@@ -38,7 +38,7 @@ export interface ObjectMerge {
   readonly collection: CollectionName;
   /** They are used only if the collection has to be created. */
   readonly properties: CollectionProperties;
-  /** The objects were another mailbox's, so the address under which its owner took part in a meeting is a former one. */
+  /** The objects were another mailbox's, whose address in a meeting is now a former one. */
   readonly isForeign?: boolean | undefined;
   /** They were chosen from the deleted items, and do not come from a backup. */
   readonly isUndeleted?: boolean | undefined;

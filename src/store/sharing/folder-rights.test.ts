@@ -146,7 +146,7 @@ test('folder rights: many levels inherit many grantees: every level has them all
   const names = Array.from({ length: 12 }, (_, depth) => `INBOX${'/a'.repeat(depth + 1)}`);
   const existing = () => names.flatMap((name) => store.folderByName(anna.id, name) ?? []);
   const creation = store.createFolder(anna.id, names.at(-1) ?? '');
-  while (existing().length === 0) await undefined;
+  while (existing().length === 0) await Promise.resolve();
   assert.equal(existing().length, 1);
   assert.equal((await creation).name, names.at(-1));
   assert.deepEqual(
