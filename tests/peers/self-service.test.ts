@@ -253,7 +253,7 @@ async function restoreDeletedMail(): Promise<void> {
   await page.getByRole('checkbox', { name: 'Your invoice <img' }).check();
   await look('Deleted from <i>Bills');
   await press('Restore 1');
-  await sees('Restored 1 item.');
+  await sees('Restored 1 item. Look in “<i>Bills”.');
   await untilMailIn(ANNA, '<i>Bills', /Your invoice/, NEW_PASSWORD);
   await open('Recent logins');
   await sees('some logins may be missing');

@@ -78,7 +78,7 @@ export class WebmailTab {
   }
 
   async search(text: string): Promise<void> {
-    const scope = this.#page.parseSearch(text, this.#cache.mailboxes ?? []);
+    const scope = this.#page.parseSearch(text, { mailboxes: this.#cache.mailboxes ?? [], labels: [] });
     if ('filter' in scope) await new this.#page.ListWindow(this.#cache, scope).show(0, VISIBLE_ROWS);
   }
 

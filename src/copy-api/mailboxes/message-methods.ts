@@ -27,6 +27,8 @@ export const messageMethods = {
         subject: v.nullable(v.string()),
         /** The decoded subject and sender. */
         shown: v.object({ subject: v.string(), from: v.string() }),
+        /** The special use, or null, of each folder in the path `folderName`. */
+        folderUses: v.optional(v.array(v.nullable(v.string()))),
         /** For an event or contact, or a whole collection. `folderName` is then a path such as `\Calendar\Projects`. */
         kind: v.optional(v.picklist(['object', 'collection'])),
       }),

@@ -12,14 +12,20 @@ export const deletedItemHandlers: readonly CopyHandler[] = [
   committed(messageMethods.deletedItems, (store, { address, limit }, { source }) => {
     const { id } = mailboxAt(store, address);
     const { objects } = store.deletedItems;
-    const sent = sentFolderName(store.folders(id));
+    const folders = store.folders(id);
+    const uses = new Map(folders.map(({ name, specialUse }) => [name, specialUse]));
+    const placeOf = (folderName: string) => {
+      const names = folderName.split('/');
+      return { folderName, folderUses: names.map((_, at) => uses.get(names.slice(0, at + 1).join('/')) ?? null) };
+    };
+    const sent = placeOf(sentFolderName(folders));
     const paths = new Map<number, string>();
     return store.deletedItems.list(id, limit, source === 'self-service').flatMap((item) => {
       const kind = objects.kindOf(item);
       if (kind === 'internal') return [];
       const listed = { ...item, ...headingOf(store.structure(item.bodyId).envelope) };
-      if (!isCollectionFolder(item.folderName)) return listed;
-      if (kind === 'mail') return { ...listed, folderName: sent };
+      if (!isCollectionFolder(item.folderName)) return { ...listed, ...placeOf(item.folderName) };
+      if (kind === 'mail') return { ...listed, ...sent };
       const folderName = paths.get(item.folderId) ?? objects.pathOf(item, id);
       paths.set(item.folderId, folderName);
       return { ...listed, kind, folderName, subject: listed.shown.subject };

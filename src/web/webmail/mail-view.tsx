@@ -13,7 +13,7 @@ import { openComposer } from './compose/composer.tsx';
 import { ScheduledButton } from './compose/scheduled-views.tsx';
 import { AccountFolders } from './folders/account-folders.tsx';
 import { LabelList } from './labels/label-views.tsx';
-import { useLabels } from './labels/labels.ts';
+import { labels, useLabels } from './labels/labels.ts';
 import { limits } from './limits.ts';
 import { ListController } from './list/list-controller.ts';
 import { ListPane } from './list/list-pane.tsx';
@@ -90,10 +90,11 @@ interface PanesProps {
 function Content({ folder, ...props }: PanesProps & { folder: Mailbox | undefined }) {
   const { cache, route } = props;
   useObserved(listOptions);
+  useObserved(labels);
   if (cache.mailboxes === undefined) return <Pending error={cache.error} onRetry={() => void cache.sync()} />;
   const search = route.search?.slice(0, limits.searchCharacters);
   const scope = search
-    ? parseSearch(search, cache.mailboxes)
+    ? parseSearch(search, { mailboxes: cache.mailboxes, labels: labels.value })
     : route.label
       ? labelScope(route.label, cache.mailboxes)
       : folder && folderScope(folder.id);

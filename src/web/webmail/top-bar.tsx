@@ -90,6 +90,7 @@ export function SearchBox({ route }: { route: Route }) {
     filter('user', t.from, 'from:'),
     filter('send', t.to, 'to:'),
     filter('list', t.subject, 'subject:'),
+    filter('label', t.label, 'label:'),
     filter('mail', t.unread, 'is:unread'),
     filter('flag', t.flagged, 'is:flagged'),
     filter('attachment', t.hasAttachment, 'has:attachment'),

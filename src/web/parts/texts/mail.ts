@@ -68,8 +68,8 @@ export const t = defineTexts({
   ],
   badSearch: [(term: string) => `Cannot search for “${term}”`, (term: string) => `Suche nach „${term}“ nicht möglich`],
   badSearchHint: [
-    'Put it in quotes to search for these words. Examples: from:mara OR from:tom, is:unread, filename:pdf, larger:5MB, after:2026-12-24, in:Inbox',
-    'In Anführungszeichen wird genau dieser Text gesucht. Beispiele: from:mara OR from:tom, is:unread, filename:pdf, larger:5MB, after:24.12.2026, in:Posteingang',
+    'Put it in quotes to search for these words. Examples: from:mara OR from:tom, is:unread, label:Work, filename:pdf, larger:5MB, after:2026-12-24, in:Inbox',
+    'In Anführungszeichen wird genau dieser Text gesucht. Beispiele: from:mara OR from:tom, is:unread, label:Arbeit, filename:pdf, larger:5MB, after:24.12.2026, in:Posteingang',
   ],
   from: ['From', 'Von'],
   to: ['To', 'An'],
@@ -97,6 +97,7 @@ export const t = defineTexts({
   draft: ['Draft', 'Entwurf'],
   unread: ['Unread', 'Ungelesen'],
   flagged: ['Flagged', 'Gekennzeichnet'],
+  label: ['Label', 'Label'],
   hasAttachment: ['Has attachment', 'Mit Anhang'],
   select: ['Select', 'Auswählen'],
   selectAll: ['Select all', 'Alle auswählen'],

@@ -177,6 +177,10 @@ export const t = defineTexts({
     (count: number) => `Restored ${plural(count, 'item', 'items')}.`,
     (count: number) => `${plural(count, 'Element', 'Elemente')} wiederhergestellt.`,
   ],
+  restoredTo: [
+    (places: string[]) => `Look in ${places.map((place) => `“${place}”`).join(', ')}.`,
+    (places: string[]) => `Sehen Sie in ${places.map((place) => `„${place}“`).join(', ')} nach.`,
+  ],
   notReplaced: [
     'An event or contact that exists again is not replaced.',
     'Ein Termin oder Kontakt, den es wieder gibt, wird nicht ersetzt.',

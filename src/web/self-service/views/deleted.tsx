@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/layout.tsx';
+import { roleNames } from '../../parts/texts/mail.ts';
 import { t } from '../../parts/texts/settings.ts';
 import { moment } from '../format.ts';
 import { Answered, Outcome } from '../forms.tsx';
@@ -31,9 +32,16 @@ export function DeletedView({ mailbox: { retentionMs } }: { mailbox: Mailbox }) 
 
 const keyOf = ({ folderId, uid }: Item): string => `${folderId}:${uid}`;
 
-/** A collection's path is `\Calendar` or `\Contacts`, followed by its name unless it is the default one. */
-function placeOf({ folderName, kind }: Item): string {
-  if (kind === undefined) return folderName === 'INBOX' ? t.inbox : folderName;
+const USE_NAMES = new Map(Object.entries(roleNames).map(([role, name]) => [`\\${role}`, name]));
+
+/**
+ * Folders have the names that the webmail shows. A collection's path is `\Calendar` or `\Contacts`, followed by its
+ * name unless it is the default one.
+ */
+function placeOf({ folderName, folderUses, kind }: Item): string {
+  const shown = (name: string, at: number): string =>
+    at === 0 && name === 'INBOX' ? t.inbox : (USE_NAMES.get(folderUses?.[at]?.toLowerCase() ?? '') ?? name);
+  if (kind === undefined) return folderName.split('/').map(shown).join('/');
   const [, top, ...name] = folderName.split('\\');
   if (name.length > 0 && kind === 'object') return name.join('\\');
   return top === 'Calendar' ? t.defaultCalendar : t.defaultAddressBook;
@@ -53,7 +61,10 @@ function DeletedList({ items, isCut, change }: OutputOf<'deleted'> & { change: C
     const { restored } = await ask('restore', { items: chosen.map(({ folderId, uid }) => ({ folderId, uid })) });
     setPicked(new Set());
     const isLeft = restored < chosen.length && chosen.some(({ kind }) => kind === 'object');
-    return isLeft ? `${t.restored(restored)} ${t.notReplaced}` : t.restored(restored);
+    const places = restored === 0 ? [] : [...new Set(chosen.map(placeOf))];
+    return [t.restored(restored), places.length > 0 && t.restoredTo(places), isLeft && t.notReplaced]
+      .filter(Boolean)
+      .join(' ');
   };
   if (items.length === 0) return <p class="panel empty">{t.nothingDeleted}</p>;
   const isAll = chosen.length > 0 && chosen.length === shown.length;

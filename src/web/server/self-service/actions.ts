@@ -135,8 +135,9 @@ const mailActions = {
 
   deleted: action({}, async ({ mailbox }) => {
     const found = await mailbox.read(methods.deletedItems, { limit: limits.deletedItems + 1 });
-    const items = found.slice(0, limits.deletedItems).map(({ folderId, uid, folderName, removedMs, shown, kind }) => {
-      return { folderId, uid, folderName, removedMs, kind, subject: shown?.subject ?? '', from: shown?.from ?? '' };
+    const items = found.slice(0, limits.deletedItems).map((item) => {
+      const { folderId, uid, folderName, folderUses, removedMs, kind, shown } = item;
+      return { folderId, uid, folderName, folderUses, removedMs, kind, ...shown };
     });
     return { items, isCut: found.length > items.length };
   }),

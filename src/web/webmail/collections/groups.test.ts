@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { findGroups } from './groups.ts';
 
 const rows = [
-  { uid: 'IDA', label: 'Ida', emails: ['ida@a', 'ida@home'], categories: ['Boat club'] },
-  { uid: 'urn:uuid:bo', label: 'Bo', emails: [], categories: ['Boat club'] },
+  { uid: 'IDA', label: 'Ida', emails: ['none', 'ida@a', 'ida@home'], categories: ['Boat club'] },
+  { uid: 'urn:uuid:bo', label: 'Bo', emails: ['not an address'], categories: ['Boat club'] },
   { uid: 'board', label: 'Board', emails: [], members: ['urn:uuid:ida', 'urn:uuid:gone', 'urn:uuid:inner'] },
   { uid: 'inner', label: 'Inner', emails: [], members: ['urn:uuid:board', 'bo', 'ida', 'MAILTO:al%2Bx@a'] },
   { uid: 'empty', label: 'Bored', emails: [], members: [] },

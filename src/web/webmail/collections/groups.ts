@@ -40,10 +40,12 @@ export function resolveGroup(group: Row, rows: readonly Row[]): Group {
 }
 
 function groupOf(label: string, people: readonly Row[]): Group {
-  const addresses = people.flatMap(({ label: name, emails: [email] }) =>
+  // An imported contact may have any text there. The composer marks smaller faults itself.
+  const members = people.map(({ label: name, emails }) => ({ name, email: emails.find((each) => each.includes('@')) }));
+  const addresses = members.flatMap(({ name, email }) =>
     email ? [{ name: name === email ? null : name, email }] : [],
   );
-  return { label, addresses, unreachable: people.filter(({ emails }) => !emails[0]).map((each) => each.label) };
+  return { label, addresses, unreachable: members.flatMap(({ name, email }) => (email ? [] : name)) };
 }
 
 /** Up to `limit` groups and categories whose name is wanted. */

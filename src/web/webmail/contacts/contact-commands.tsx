@@ -1,5 +1,6 @@
 /** Creates, edits and deletes contacts. A conflict with another device keeps the form open with both changes. */
 import { useState } from 'preact/hooks';
+import { t as compose } from '../../parts/texts/compose.ts';
 import { t } from '../../parts/texts/contacts.ts';
 import { actionLabels, t as mail } from '../../parts/texts/mail.ts';
 import { callAction } from '../client/actions.ts';
@@ -11,7 +12,7 @@ import { CollectionField } from '../collections/transfer-dialogs.tsx';
 import { DialogForm } from '../ui/dialog-form.tsx';
 import { confirmAction, openDialog } from '../ui/dialogs.tsx';
 import { showError, showToast } from '../ui/toasts.tsx';
-import { type Contact, contactFrom, EMPTY_CONTACT, mergeContacts } from './contact.ts';
+import { type Contact, contactFrom, EMPTY_CONTACT, mergeContacts, newInvalidEmail } from './contact.ts';
 import { ContactFields } from './contact-fields.tsx';
 
 interface Version {
@@ -52,15 +53,15 @@ export async function deleteContact(collection: Collection, { name, etag, label 
     await callAction('delete-contact', { collection: bookRef(collection), name, etag });
     return true;
   } catch (error) {
-    showError(isJmapError(error, 'PreconditionFailed') ? conflict(t.notDeleted) : error);
+    showError(isJmapError(error, 'PreconditionFailed') ? refusal(t.notDeleted) : error);
     return false;
   } finally {
     await bookOf(collection).sync();
   }
 }
 
-function conflict(description: string): JmapError {
-  return new JmapError({ type: 'conflict', description }, 200, true);
+function refusal(description: string): JmapError {
+  return new JmapError({ type: 'refused', description }, 200, true);
 }
 
 function ContactForm({
@@ -81,9 +82,11 @@ function ContactForm({
     });
     setBase({ ...base, ...(current ?? { etag: null }) });
     if (current) setContact((own) => mergeContacts(base.contact, own, current.contact));
-    return conflict(current ? t.changedElsewhere : t.deletedElsewhere);
+    return refusal(current ? t.changedElsewhere : t.deletedElsewhere);
   };
   const save = async (): Promise<void> => {
+    const invalid = newInvalidEmail(base.contact, contact);
+    if (invalid) throw refusal(compose.invalidAddress(invalid));
     try {
       await callAction('save-contact', { ...place, etag: base.etag, key: crypto.randomUUID(), contact });
     } catch (error) {

@@ -3,6 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { Icon } from '../../parts/icon.tsx';
 import { locale } from '../../parts/texts/catalogue.ts';
+import { t as compose } from '../../parts/texts/compose.ts';
 import { t } from '../../parts/texts/contacts.ts';
 import { actionLabels, t as mail } from '../../parts/texts/mail.ts';
 import { t as sharing } from '../../parts/texts/sharing.ts';
@@ -13,9 +14,11 @@ import { type Collection, mayWrite } from '../collections/collections.ts';
 import { resolveGroup } from '../collections/groups.ts';
 import { openComposer } from '../compose/composer.tsx';
 import { formatAddress } from '../compose/draft/addresses.ts';
+import { composeLimits } from '../compose/draft/limits.ts';
 import { onePane } from '../list/list-controller.ts';
 import { Avatar, IconButton } from '../ui/controls.tsx';
 import { useShortcuts } from '../ui/shortcuts.ts';
+import { showToast } from '../ui/toasts.tsx';
 import { useLoaded } from '../ui/use-loaded.tsx';
 import { type Contact, contactFrom } from './contact.ts';
 import { addToContacts, deleteContact, editContact } from './contact-commands.tsx';
@@ -75,7 +78,7 @@ export function ContactDetails({ collection, row, onClose }: DetailsProps) {
               <p class="quiet">{[contact?.title, contact?.department, row.organisation].filter(Boolean).join(' · ')}</p>
             </div>
             {recipients.length > 0 && (
-              <button type="button" onClick={() => writeTo(recipients)}>
+              <button type="button" onClick={() => writeTo(recipients, group?.unreachable)}>
                 <Icon name="mail" /> {t.write}
               </button>
             )}
@@ -89,7 +92,10 @@ export function ContactDetails({ collection, row, onClose }: DetailsProps) {
   );
 }
 
-function writeTo(recipients: readonly EmailAddress[]): void {
+function writeTo(recipients: readonly EmailAddress[], unreachable: readonly string[] = []): void {
+  const warn = (text: string): void => void showToast({ text, isError: true });
+  if (recipients.length > composeLimits.recipients) return warn(compose.tooManyRecipients(composeLimits.recipients));
+  if (unreachable.length > 0) warn(compose.withoutAddress(unreachable.join(', ')));
   openComposer({ mode: 'mailto', url: `mailto:${encodeURIComponent(recipients.map(formatAddress).join(', '))}` });
 }
 

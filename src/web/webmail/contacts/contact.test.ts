@@ -1,7 +1,7 @@
 /** The decisions of the contact form. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { contactFrom, EMPTY_CONTACT, mergeContacts, withText } from './contact.ts';
+import { contactFrom, EMPTY_CONTACT, mergeContacts, newInvalidEmail, withText } from './contact.ts';
 
 const entries = (...values: string[]) => values.map((value) => ({ type: 'work' as const, value }));
 
@@ -52,4 +52,11 @@ test("contact form: a sender's name: is split into its parts", () => {
     '|',
     '|',
   ]);
+});
+
+test('contact form: an email address that is none: is refused if the user has typed it', () => {
+  const having = (...values: string[]) => ({ ...EMPTY_CONTACT, emails: entries(...values) });
+  assert.equal(newInvalidEmail(having('imported'), having('imported', ' jo@a.test ', '')), undefined);
+  for (const text of ['not an address', 'jo@', 'jo@a.test, al@a.test'])
+    assert.equal(newInvalidEmail(having(), having('jo@a.test', text)), text);
 });

@@ -1,5 +1,6 @@
 /** A contact as the page edits it. */
 import type { OutputOf } from '../../self-service/server.ts';
+import { isValidAddress } from '../compose/draft/addresses.ts';
 
 export type Contact = OutputOf<'contact'>['contact'];
 export type TextName = { [Name in keyof Contact]: Contact[Name] extends string ? Name : never }[keyof Contact];
@@ -47,6 +48,12 @@ export function withText(contact: Contact, name: TextName, text: string): Contac
   };
   const form = name === 'fullName' || contact.fullName === '' ? -1 : derived(contact).indexOf(contact.fullName);
   return form < 0 ? changed : { ...changed, fullName: derived(changed)[form]! };
+}
+
+/** The first email address that the user has typed and that is none. Those of other programs may stay. */
+export function newInvalidEmail(base: Contact, { emails }: Contact): string | undefined {
+  const typed = emails.filter(({ value }) => !base.emails.some((each) => each.value === value));
+  return typed.map(({ value }) => value.trim()).find((email) => email !== '' && !isValidAddress({ name: null, email }));
 }
 
 /** Applies the user's changes of `base` to another device's version. Where both changed a text, the user's stays. */

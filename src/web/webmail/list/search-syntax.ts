@@ -31,7 +31,7 @@ const KEYWORDS = new Map<string, Group['operator']>([
 
 /** After any other word, a colon and a blank are ordinary text, as in "Re: lunch". So is the colon of a URL. */
 const OPERATOR =
-  /^(?:(from|to|cc|bcc|subject|body|has|is|before|after|in|filename|larger|smaller):\s*|([a-z_-]{2,}):(?=[^\s/]))/i;
+  /^(?:(from|to|cc|bcc|subject|body|has|is|before|after|in|label|filename|larger|smaller):\s*|([a-z_-]{2,}):(?=[^\s/]))/i;
 const SIZE = /^[\d.,]+\s+[kmg]b?(?=[\s)]|$)/i;
 
 /** Throws InvalidTerm. The length of the text bounds the recursion. */

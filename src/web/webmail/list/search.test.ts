@@ -4,7 +4,11 @@ import fc from 'fast-check';
 import { mailboxes } from '../testing/fixtures.ts';
 import { parseSearch, type Scope, snippetParts } from './search.ts';
 
-const parse = (text: string) => parseSearch(text, mailboxes) as Scope;
+const labels = [
+  { name: 'To do', keyword: 'to_do' },
+  { name: 'Büro', keyword: 'old_name' },
+];
+const parse = (text: string) => parseSearch(text, { mailboxes, labels }) as Scope;
 
 test('webmail search: words, phrases, operators and negation: all must match, outside Junk and Trash', () => {
   const { filter, terms } = parse('From: mara „floor plan“ -lunch is:unread has:attachment http://x.test');
@@ -85,7 +89,7 @@ test('webmail search: any input: gives a filter, or names a part of the input', 
     '\\',
   );
   const holds = (text: string): boolean => {
-    const result = parseSearch(text, mailboxes);
+    const result = parseSearch(text, { mailboxes, labels });
     return 'invalidTerm' in result ? text.includes(result.invalidTerm) : !result.terms.includes('');
   };
   fc.assert(fc.property(fc.string({ unit }), holds));
@@ -93,4 +97,14 @@ test('webmail search: any input: gives a filter, or names a part of the input', 
 
 test('webmail search: a snippet: is decoded once, and only its marks are markup', () => {
   assert.deepEqual(snippetParts('&lt;mark&gt; <b><mark>R&amp;D</mark> &amp;lt;'), ['<mark> <b>', 'R&D', ' &lt;']);
+});
+
+test('webmail search: label: takes a name in any case, also with hyphens or negated, and names an unknown one', () => {
+  for (const text of ['label:"to DO"', 'Label: to-do', 'label:to_do'])
+    assert.deepEqual(parse(`${text} in:anywhere`).filter, { hasKeyword: 'to_do' });
+  assert.deepEqual(parse('-label:büro in:anywhere').filter, {
+    operator: 'NOT',
+    conditions: [{ hasKeyword: 'old_name' }],
+  });
+  assert.deepEqual(parse('label:other'), { invalidTerm: 'label:other' });
 });

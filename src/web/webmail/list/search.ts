@@ -42,14 +42,20 @@ const fixedConditions = new Map<string, object>([
   ['is:draft', { hasKeyword: '$draft' }],
 ]);
 
-export function parseSearch(text: string, mailboxes: readonly Mailbox[]): Scope | { readonly invalidTerm: string } {
+/** What a search can name. */
+interface Names {
+  readonly mailboxes: readonly Mailbox[];
+  readonly labels: readonly { readonly name: string; readonly keyword: string }[];
+}
+
+export function parseSearch(text: string, names: Names): Scope | { readonly invalidTerm: string } {
   try {
     const root = parseSyntax(text);
-    const conditions = root.children.flatMap((node) => filtersOf(node, mailboxes));
+    const conditions = root.children.flatMap((node) => filtersOf(node, names));
     const wanted = wantedTerms(root).filter(({ value }) => value !== '');
     const excludedIds = wanted.some(({ operator }) => operator === 'in')
       ? []
-      : mailboxes.filter(isTrashOrJunk).map(({ id }) => id);
+      : names.mailboxes.filter(isTrashOrJunk).map(({ id }) => id);
     const folderId = conditions.findLast((each) => 'inMailbox' in each)?.inMailbox as string | undefined;
     if (excludedIds.length > 0) conditions.push({ inMailboxOtherThan: excludedIds });
     const terms = wanted.flatMap(({ operator, value }) =>
@@ -69,16 +75,16 @@ function wantedTerms(node: SearchNode): Term[] {
 }
 
 /** All of them must match. Throws InvalidTerm. */
-function filtersOf(node: SearchNode, mailboxes: readonly Mailbox[]): object[] {
+function filtersOf(node: SearchNode, names: Names): object[] {
   if ('children' in node) {
-    const lists = node.children.map((child) => filtersOf(child, mailboxes));
+    const lists = node.children.map((child) => filtersOf(child, names));
     if (node.operator === 'AND') return lists.flat();
     const conditions = lists.flatMap((list) => allOf(list) ?? []);
     return conditions.length === 0 ? [] : [{ operator: node.operator, conditions }];
   }
   const { source, operator, value } = node;
   if (operator === 'text' ? value === '' : operator === 'in' && value.toLowerCase() === 'anywhere') return [];
-  const condition = value === '' ? undefined : conditionOf(operator, value, mailboxes);
+  const condition = value === '' ? undefined : conditionOf(operator, value, names);
   if (condition === undefined) throw new InvalidTerm(source);
   return [condition];
 }
@@ -87,9 +93,16 @@ function allOf(conditions: readonly object[]): object | undefined {
   return conditions.length > 1 ? { operator: 'AND', conditions } : conditions[0];
 }
 
-function conditionOf(operator: string, value: string, mailboxes: readonly Mailbox[]): object | undefined {
+function conditionOf(operator: string, value: string, { mailboxes, labels }: Names): object | undefined {
   const lower = value.toLowerCase();
   if (operator === 'has' || operator === 'is') return fixedConditions.get(`${operator}:${lower}`);
+  if (operator === 'label') {
+    // Gmail writes the blanks of a name as hyphens.
+    const label =
+      labels.find(({ name }) => name.toLowerCase() === lower) ??
+      labels.find(({ name, keyword }) => [name.toLowerCase().replaceAll(' ', '-'), keyword].includes(lower));
+    return label && { hasKeyword: label.keyword };
+  }
   if (operator === 'before' || operator === 'after') {
     const date = startOfDay(value);
     return date && { [operator]: date.toISOString().replace('.000', '') };
