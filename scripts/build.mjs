@@ -135,6 +135,25 @@ const forBrowsers = await build({
   logLevel: 'warning',
 });
 
+/**
+ * The module `pdfjs-dist/cmaps`: the character maps that PDFs with Chinese, Japanese or Korean text refer to by name.
+ * @type {import('esbuild').Plugin}
+ */
+const adobeCmaps = {
+  name: 'adobe-cmaps',
+  setup: (build) => {
+    build.onResolve({ filter: /^pdfjs-dist\/cmaps$/ }, async ({ kind, resolveDir }) => {
+      const { path } = await build.resolve('pdfjs-dist/cmaps/LICENSE', { kind, resolveDir });
+      return { path: dirname(path), namespace: 'cmaps' };
+    });
+    build.onLoad({ filter: /./, namespace: 'cmaps' }, ({ path }) => {
+      const names = readdirSync(path).filter((name) => name.endsWith('.bcmap'));
+      const files = names.sort().map((name) => [name, readFileSync(join(path, name), 'base64')]);
+      return { contents: `/*! ${readFileSync(join(path, 'LICENSE'))} */ export default ${JSON.stringify(files)};` };
+    });
+  },
+};
+
 /** One classic script, because the viewer's frame can load nothing and starts its worker from the same text. */
 const pdfViewer = await build({
   ...compilerOptions,
@@ -148,6 +167,7 @@ const pdfViewer = await build({
   platform: 'browser',
   target: 'es2024',
   loader: { '.wasm': 'base64', '.pfb': 'base64' },
+  plugins: [adobeCmaps],
   write: false,
   // Only PDF.js's code for Node uses `import.meta`.
   logOverride: { 'empty-import-meta': 'silent' },

@@ -10,4 +10,9 @@ declare module '*.pfb' {
   export default base64;
 }
 
+declare module 'pdfjs-dist/cmaps' {
+  const files: readonly (readonly [name: string, base64: string])[];
+  export default files;
+}
+
 declare module 'pdfjs-dist/legacy/build/pdf.worker.mjs';

@@ -1,4 +1,5 @@
 /** Shows the PDF that the webmail sends. It runs none of the file's scripts, and has no links or forms. */
+import cmaps from 'pdfjs-dist/cmaps';
 import { GlobalWorkerOptions, getDocument, type PDFDocumentProxy } from 'pdfjs-dist/legacy/build/pdf.mjs';
 import dingbats from 'pdfjs-dist/standard_fonts/FoxitDingbats.pfb';
 import symbols from 'pdfjs-dist/standard_fonts/FoxitSymbol.pfb';
@@ -8,12 +9,13 @@ import { viewerLimits } from './limits.ts';
 import type { ViewerEvent, ViewerRequest } from './messages.ts';
 import { Sheet } from './sheet.ts';
 
-/** The decoders for scanned pages, and the two standard fonts for which systems have no substitute. */
+/** The decoders for scanned pages, the two standard fonts for which systems have no substitute, and Adobe's CMaps. */
 const FILES = new Map([
   ['jbig2.wasm', jbig2],
   ['openjpeg.wasm', openjpeg],
   ['FoxitDingbats.pfb', dingbats],
   ['FoxitSymbol.pfb', symbols],
+  ...cmaps,
 ]);
 
 class EmbeddedFiles {

@@ -116,7 +116,7 @@ export function addMailFrames(app: FastifyInstance): void {
 
 /**
  * The PDF viewer's document. Its sandbox gives it an origin of its own, and its policy no network, so a flaw in the
- * viewer reaches neither the session nor the outside. The files take 2 MB, and are read at the first request.
+ * viewer reaches neither the session nor the outside. The files take 4 MB, and are read at the first request.
  */
 export function addPdfViewer(app: FastifyInstance, readFiles: () => PageFiles | undefined): void {
   let viewer: ReturnType<typeof pdfViewer> | undefined;
