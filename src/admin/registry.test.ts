@@ -80,7 +80,9 @@ function withInternet(cluster: FakeCluster): void {
 test('registry: every row that a command returns has exactly its columns', async () => {
   const cluster = new FakeCluster();
   const guid = '1'.padStart(32, '0');
-  cluster.mailboxes.push({ guid, address: 'a@example.test', displayName: '', createdMs: 0 });
+  const photo = { tag: '', type: 'png', sizeBytes: 3 };
+  cluster.mailboxes.push({ guid, address: 'a@example.test', displayName: '', createdMs: 0, profile: { photo } });
+  cluster.copyAnswers['profile-photos'] = [{ photo, data: 'AAAA' }];
   const owner = { guid, address: 'a@example.test', aliases: [], name: '', type: 'user' };
   const calendar = { kind: 'calendar', name: 'default', owner, properties: {}, access: 'manage', syncToken: '' };
   Object.assign(cluster.copyAnswers, { 'dav-home': { principal: owner, collections: [calendar] }, 'dav-shares': [] });

@@ -75,6 +75,11 @@ export function printProperty({ head, value }: Pick<Property, 'head' | 'value'>)
   return `${lines.join('\r\n ')}\r\n`;
 }
 
+/** The size of what `printProperty` makes of an ASCII line of this length. */
+export function foldedBytes(lineBytes: number): number {
+  return lineBytes + 3 * Math.max(1, Math.ceil((lineBytes - 1) / (LINE_BYTES - 1))) - 1;
+}
+
 /** A vCard cannot hold control characters other than the tab. */
 export function withoutControls(text: string): string {
   return text.replace(/[^\P{Cc}\t]/gu, ' ');

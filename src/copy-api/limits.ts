@@ -26,6 +26,8 @@ export const directoryLimits = {
   /** Addresses of one `resolve`. */
   maxAddressesPerRequest: 100,
   guidsAtOnce: 500,
+  /** The photos in one response, and so in a front end's memory for one client. */
+  photosAtOnce: 10,
   /** Levels of nested groups through which a right or an accepted sender is found. */
   maxMembershipRounds: 50,
   /** Entries in each of a group's two lists of accepted senders. */

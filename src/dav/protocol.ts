@@ -13,6 +13,7 @@ import { cardFilter, cardRequest } from '../contacts/filter-schema.ts';
 import { mailboxGuid } from '../copy-api/copy-protocol.ts';
 import { partyMethods } from '../copy-api/mailflow/meeting-methods.ts';
 import { COLLECTION_KINDS } from '../mail/collection-names.ts';
+import { profileSchema } from '../mail/profile.ts';
 import { davLimits } from './limits.ts';
 
 const user = v.object({
@@ -300,7 +301,13 @@ export const davMethods = {
     ...common,
     request: v.object({ after: count }),
     response: v.object({
-      entries: v.array(v.object({ ...v.omit(principal, ['aliases']).entries, isHidden: v.boolean() })),
+      entries: v.array(
+        v.object({
+          ...v.omit(principal, ['aliases']).entries,
+          isHidden: v.boolean(),
+          profile: v.optional(profileSchema),
+        }),
+      ),
       next: v.nullable(count),
     }),
   }),

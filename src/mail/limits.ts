@@ -124,3 +124,8 @@ export const MAX_LIST_FINDINGS_BYTES = 600;
 
 /** One criterion of Search-Mailbox. */
 export const MAX_CRITERION_CHARACTERS = 1_000;
+
+/** A text of a mailbox's profile, and its photo. Active Directory allows no more. */
+export const MAX_PROFILE_CHARACTERS = 128;
+export const MAX_PHOTO_BYTES = 100 * 1_024;
+export const MAX_PHOTO_PIXELS = 2_048;

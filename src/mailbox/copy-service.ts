@@ -45,6 +45,7 @@ import { moveHandlers } from './handlers/move-handlers.ts';
 import { outboxHandlers } from './handlers/outbox-handlers.ts';
 import { ownerHandler } from './handlers/owner-handlers.ts';
 import { placementHandlers } from './handlers/placement-handlers.ts';
+import { profileHandlers } from './handlers/profile-handlers.ts';
 import { quarantineHandlers } from './handlers/quarantine-handlers.ts';
 import { pinnedHandler, recipientHandlers } from './handlers/recipient-handlers.ts';
 import { referenceHandlers } from './handlers/reference-handlers.ts';
@@ -83,6 +84,7 @@ export const copyHandlers: readonly CopyHandler[] = [
   ...mailHandlers,
   ...recipientHandlers,
   ...listingHandlers,
+  ...profileHandlers,
   ...placementHandlers,
   ...groupHandlers,
   ...referenceHandlers,

@@ -111,6 +111,7 @@ export class Applier {
       ScriptsChanged: (fact) => queries.rules.scriptsChanged(fact),
       MarksSet: (fact) => queries.rules.marksSet(fact),
       SettingsSet: (fact) => queries.settings.set(fact),
+      ProfileSet: (fact) => queries.profiles.set(fact),
       AccountSet: (fact) => queries.accounts.set(fact),
       IdentityBound: (fact) => queries.identities.bound(fact),
       MessagesIdentified: (fact) => queries.messageIdentities.identified(fact),

@@ -90,6 +90,7 @@ test('facts: numbers of kinds: never change', () => {
     ['SecondFactorRemoved', 244],
     ['ProviderLinkSet', 245],
     ['IdentityBound', 98],
+    ['ProfileSet', 200],
     ['GroupCreated', 54],
     ['FolderContinued', 60],
     ['ItemsArrived', 61],

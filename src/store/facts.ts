@@ -31,6 +31,7 @@ import { movingKinds } from './moves/moving-facts.ts';
 import { outgoingKinds } from './outbox/outgoing-facts.ts';
 import { accessKinds } from './recipients/accounts/access-facts.ts';
 import { accountKinds } from './recipients/accounts/account-facts.ts';
+import { profileKinds } from './recipients/profiles/profile-facts.ts';
 import { recipientKinds } from './recipients/recipient-facts.ts';
 import { retainedAndHidden, retentionKinds } from './retention/retention-facts.ts';
 import { ruleKinds } from './rules/rule-facts.ts';
@@ -84,6 +85,7 @@ const kinds = {
   ...recipientKinds,
   ...accountKinds,
   ...accessKinds,
+  ...profileKinds,
   ...signInKinds,
   ...pieceKinds,
   ...commandKinds,

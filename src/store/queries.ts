@@ -34,6 +34,7 @@ import { SentCounts } from './recipients/accounts/sent-counts.ts';
 import { AddressChanges } from './recipients/address-changes.ts';
 import { inUse, isRemoved, MailboxRows, mailboxOf, type RemovedMailbox } from './recipients/mailbox-rows.ts';
 import { MembershipRows } from './recipients/membership-rows.ts';
+import { ProfileRows } from './recipients/profiles/profile-rows.ts';
 import { FormerMailboxes } from './retention/former-mailboxes.ts';
 import { MessageAges } from './retention/message-ages.ts';
 import { type RowsBySchema, rowsBySchema } from './rows-by-schema.ts';
@@ -100,6 +101,7 @@ export class Queries {
   readonly signIn: SignInRows;
   readonly memberships: MembershipRows;
   readonly settings: SettingRows;
+  readonly profiles: ProfileRows;
   readonly sentCounts: SentCounts;
   readonly sending: SendingRows;
   readonly rules: RuleRows;
@@ -130,6 +132,7 @@ export class Queries {
     this.signIn = new SignInRows(database);
     this.memberships = new MembershipRows(database, this);
     this.settings = new SettingRows(database);
+    this.profiles = new ProfileRows(database);
     this.sending = new SendingRows(database);
     this.rules = new RuleRows(database);
     this.sentCounts = new SentCounts(database);

@@ -13,6 +13,7 @@ import { parametersOf } from '../../src/admin/parameters/parameters.ts';
 import { registry } from '../../src/admin/registry.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { DnsServer } from '../../src/integrations/mailauth/testing/dns-server.ts';
+import { photoOf } from '../../src/mail/testing/photos.ts';
 import { MailSink } from '../../src/transport/testing/mail-sink.ts';
 import { type AdminApiOptions, createAdminApi } from '../../src/web/server/http.ts';
 import { barriers, openBrowser } from '../support/console-page.ts';
@@ -116,6 +117,8 @@ function ownParameters(command: Command): Row {
     ...(name.endsWith('FolderPermission') && { Identity: `${ANNA}:/Calendar` }),
     ...(name === 'Add-MailboxFolderPermission' && { AccessRights: 'Reviewer' }),
     ...(name === 'Set-MailboxCalendarFolder' && { Identity: `${ANNA}:/Calendar`, PublishEnabled: true }),
+    ...(name === 'Set-User' && { Title: 'Buyer' }),
+    ...(name === 'Set-UserPhoto' && { PictureData: photoOf(1) }),
     ...(name === 'Set-CASMailbox' && { PopEnabled: false }),
     ...(name.includes('SenderFilter') && { Mailbox: ANNA }),
     ...(name === 'Set-SenderFilterConfig' && { Block: 'spam.test' }),

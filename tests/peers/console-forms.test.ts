@@ -8,12 +8,23 @@ import { after, before, test } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
 import { execute } from '../../src/admin/registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../src/admin/testing/fake-cluster.ts';
+import { hostingWorld } from '../../src/admin/testing/hosting-world.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { barriers, openBrowser, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
 import { skipWithout } from '../support/skip-without.ts';
 
 const [ACTIVE, PASSIVE] = ['mbx01-node1', 'mbx01-node2'];
 const skip = skipWithout(['chromium']);
+
+/** A PNG file that no format compresses well, in Base64. */
+const NOISE = `{
+  const canvas = Object.assign(document.createElement('canvas'), { width: 900, height: 320 });
+  const image = new ImageData(900, 320);
+  let state = 1;
+  image.data.forEach((_, at) => (image.data[at] = at % 4 === 3 ? 255 : (state = (state * 48271) % 2147483647) & 255));
+  canvas.getContext('2d').putImageData(image, 0, 0);
+  canvas.toDataURL().split(',')[1];
+}`;
 
 let browser: Browser | undefined;
 before(async () => {
@@ -83,6 +94,47 @@ test('console: a form: a list of people comes from a file, and a shell would be 
     cluster.mailboxes.map(({ displayName }) => displayName),
     [`O'Neil "<b>"`],
   );
+});
+
+test("console: a user's profile: fields are set and cleared, and a large picture becomes a photo", {
+  skip,
+}, async () => {
+  const { cluster, hoster } = hostingWorld();
+  const Identity = 'anna@own.test';
+  await hoster('New-Mailbox', { Identity, StorageGroup: GROUP });
+  await hoster('Set-User', { Identity, Fax: '2', Office: 'Tower 2' });
+  const { newPage, goTo } = await open(cluster);
+  const page = await newPage();
+  await goTo(page, `mailboxes/${Identity}`);
+  const press = (name: string | RegExp) => page.getByRole('button', { name }).last().click();
+  const stored = async (...names: string[]) => {
+    const [row] = await hoster('Get-User', { Identity });
+    return names.map((name) => row?.[name]);
+  };
+  await withPageText(page, async () => {
+    await press('Edit profile');
+    await page.getByLabel('Job title').fill('<b>Buyer</b>');
+    await page.getByLabel('Fax').fill('');
+    await press('Save');
+    await page.getByRole('definition').getByText('<b>Buyer</b>').waitFor();
+    await press('Choose photo');
+    const choose = (buffer: Buffer) =>
+      page
+        .getByRole('dialog')
+        .locator('[type=file]')
+        .setInputFiles({ name: 'anna.png', mimeType: 'image/png', buffer });
+    await choose(Buffer.from('text'));
+    await page.getByText('it is not a picture').waitFor();
+    await choose(Buffer.from(await page.evaluate<string>(NOISE), 'base64'));
+    await page.getByText('-PictureData anna.png').waitFor();
+    await press('Save');
+    await page.locator('img.user-photo').waitFor();
+    assert.deepEqual(await stored('Title', 'Fax', 'Office', 'HasPicture'), ['<b>Buyer</b>', '', 'Tower 2', true]);
+    assert.deepEqual(await barriers(page), []);
+    await press('Remove photo');
+    await press(/^Remove$/);
+    await page.getByText('No photo.').waitFor();
+  });
 });
 
 test('console: a list that is cut: the page says so above it', { skip }, async () => {

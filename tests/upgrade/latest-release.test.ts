@@ -74,6 +74,9 @@ test(
     );
     await demo.cmdlet('Set-ClusterVersion', { Hold: true });
     assert.match(await versionErrors(demo), /the upgrade is held/);
+    const user = { Identity: 'user1@example.test' };
+    const setTitle = () => demo.cmdlet('Set-User', { ...user, Title: 'Buyer' });
+    await assert.rejects(setTitle(), { code: 'FormatLevelTooLow' });
     await demo.cmdlet('Set-ClusterVersion');
     for (const row of await demo.cmdlet('Get-ClusterVersion')) {
       assert.partialDeepStrictEqual(row, {
@@ -83,7 +86,9 @@ test(
       });
       assert.match(String(row['Build']), /^[0-9a-f]{16}$/);
     }
+    await waitFor('a profile is stored', () => setTitle().catch(() => undefined));
     await failOver(upgraded, HOLDFAST);
+    assert.partialDeepStrictEqual(await demo.cmdlet('Get-User', user), [{ Title: 'Buyer' }]);
     await load.assertNothingLost();
     await assertUpgraded(demo);
   },

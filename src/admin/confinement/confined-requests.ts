@@ -21,6 +21,7 @@ import { settingsMethods } from '../../copy-api/mailflow/settings-methods.ts';
 import { claimMethods } from '../../copy-api/recipients/claim-methods.ts';
 import { domainUseMethod } from '../../copy-api/recipients/domain-methods.ts';
 import { placementMethods } from '../../copy-api/recipients/placement-methods.ts';
+import { profileMethods } from '../../copy-api/recipients/profile-methods.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import { referenceMethods } from '../../copy-api/recipients/reference-methods.ts';
 import { type Access, davMethods } from '../../dav/protocol.ts';
@@ -317,6 +318,11 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
     return ask(recipients.setSettings, request);
   }),
   ownAddressOnly(recipients.setProtocols),
+  ownAddressOnly(profileMethods.set),
+  rule(profileMethods.photos, (wanted, ask, view) => {
+    mustBeOwn(view, ...wanted.map(({ address }) => address));
+    return ask(profileMethods.photos, wanted);
+  }),
   ownAddressOnly(recipients.removeGroup),
   ownAddressOnly(recipients.limitSenders),
   ownAddressOnly(mailMethods.credential),

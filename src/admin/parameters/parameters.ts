@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { assert } from '../../base/assert.ts';
 import type { Command } from '../command.ts';
-import { FILE_FORMAT, KEY_FILE_FORMAT, SECRET_FORMAT } from './schemas.ts';
+import { FILE_FORMAT, KEY_FILE_FORMAT, PICTURE_FORMAT, SECRET_FORMAT } from './schemas.ts';
 
 /** A `switch` is off unless it is named. A `boolean` needs a value, because omitting it leaves a setting unchanged. */
 export type ParameterKind = 'text' | 'number' | 'switch' | 'boolean' | 'choice' | 'list';
@@ -22,6 +22,8 @@ export interface ParameterInfo {
   readonly isFile: boolean;
   /** The shell creates the file if it does not exist. */
   readonly isKeyFile?: boolean;
+  /** The shell sends the file's bytes in Base64. */
+  readonly isPicture?: boolean;
   readonly defaultValue: string | undefined;
   readonly description: string;
 }
@@ -47,6 +49,7 @@ const shellNotes: Readonly<Record<string, string>> = {
     'Without a value, it is prompted for or read from standard input; a value typed here may be seen by other users of this machine.',
   [FILE_FORMAT]: 'In the shell: the path of the file. Over HTTP: its text.',
   [KEY_FILE_FORMAT]: 'In the shell: the path of the file, which is created if it does not exist. Over HTTP: its text.',
+  [PICTURE_FORMAT]: 'In the shell: the path of the file. Over HTTP: its bytes in Base64.',
 };
 
 /** The JSON Schema (draft 2020-12) of the command's input. */
@@ -64,8 +67,9 @@ export function parametersOf(command: Command): readonly ParameterInfo[] {
     required: schema.required?.includes(name) ?? false,
     positional: command.positional.includes(name),
     isSecret: property.format === SECRET_FORMAT,
-    isFile: property.format === FILE_FORMAT || property.format === KEY_FILE_FORMAT,
+    isFile: [FILE_FORMAT, KEY_FILE_FORMAT, PICTURE_FORMAT].includes(property.format ?? ''),
     isKeyFile: property.format === KEY_FILE_FORMAT,
+    isPicture: property.format === PICTURE_FORMAT,
     defaultValue: typeof property.default === 'string' ? property.default : JSON.stringify(property.default),
     description: [property.description, shellNotes[property.format ?? '']].filter(Boolean).join(' '),
   }));

@@ -99,6 +99,15 @@ export function keyFileText(description: string): z.ZodString {
   return fileText(description).meta({ format: KEY_FILE_FORMAT });
 }
 
+/** The format of a picture, which the shell reads from a file and sends in Base64. */
+export const PICTURE_FORMAT = 'picture';
+
+export function pictureFile(description: string): z.ZodString {
+  return fileText(description)
+    .refine((text) => Buffer.from(text, 'base64').toString('base64') === text, 'Base64 on one line is expected')
+    .meta({ format: PICTURE_FORMAT, description });
+}
+
 export const password = z
   .string()
   .min(1, 'it is empty')

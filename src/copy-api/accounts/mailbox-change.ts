@@ -12,6 +12,7 @@ import { mailAddress, text } from '../../base/wire/schemas.ts';
 import { byCommands } from '../copy-protocol.ts';
 import { messageMethods } from '../mailboxes/message-methods.ts';
 import { ruleMethods } from '../mailboxes/rule-methods.ts';
+import { profileMethods } from '../recipients/profile-methods.ts';
 import { recipientMethods } from '../recipients/recipient-methods.ts';
 import { accessMethods } from './access-methods.ts';
 import { signInMethods } from './sign-in-methods.ts';
@@ -29,6 +30,7 @@ const partMethods = {
   settings: recipientMethods.setSettings,
   senders: recipientMethods.limitSenders,
   sendOnBehalf: recipientMethods.changeSendOnBehalf,
+  profile: profileMethods.set,
   forwarding: recipientMethods.forwardMailbox,
   unbind: recipientMethods.unbindMailbox,
   names: recipientMethods.renameMailbox,

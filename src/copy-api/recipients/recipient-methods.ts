@@ -3,6 +3,7 @@
 import * as v from 'valibot';
 import { defineMethod } from '../../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../../base/wire/schemas.ts';
+import { profileSchema } from '../../mail/profile.ts';
 import { limitSettings, mailboxSettings } from '../../settings/mailbox-settings.ts';
 import { protocolSettings } from '../../settings/protocol-settings.ts';
 import { storedEntries } from '../../settings/setting.ts';
@@ -37,6 +38,7 @@ const mailbox = v.object({
   forwarding: v.nullish(v.object({ to: v.string(), keepsCopy: v.boolean(), guid: v.optional(v.string()) })),
   /** Only the settings that were set explicitly. */
   settings: v.optional(v.object(storedEntries({ ...mailboxSettings, ...protocolSettings }))),
+  profile: v.optional(profileSchema),
   /** The GUIDs of those who may send on its behalf. */
   sendOnBehalf: v.optional(v.array(v.string())),
   /** Absent unless the account is locked. */

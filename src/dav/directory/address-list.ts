@@ -16,6 +16,7 @@ import { davLimits } from '../limits.ts';
 import { type DavUser, davMethods } from '../protocol.ts';
 import { type AddressEntry, entryOf, tagOf } from './entries.ts';
 import { addressListLimits as limits } from './limits.ts';
+import { type EntryWithPhoto, fetchPhotos, withoutPhoto } from './photos.ts';
 
 export interface AddressListOptions extends SharingOptions {
   /** The caller mutates this array when a storage group is added or removed. */
@@ -99,6 +100,17 @@ export class AddressList {
       folded.startsWith(wanted) || folded.includes(` ${wanted}`) ? 'first' : 'later',
     );
     return [...first, ...later].slice(0, Math.min(limit, limits.searchResults)).map(({ entry }) => entry);
+  }
+
+  /**
+   * The photos of at most `photosAtOnce` entries of a user's list, by GUID. If one is offline, this throws a temporary
+   * Problem or, with `mayLack`, returns its entry without a photo and with another ETag.
+   */
+  async photos(entries: readonly AddressEntry[], mayLack = false): Promise<ReadonlyMap<string, EntryWithPhoto>> {
+    const fetched = await fetchPhotos(this.#options.finders, entries, mayLack ? 0 : davLimits.otherGroupWaitMs);
+    if (!mayLack && entries.some(({ guid }) => !fetched.has(guid)))
+      throw temporaryProblem('Busy', 'Cannot read a photo: a storage group does not respond. Try again later.');
+    return new Map(entries.map((entry) => [entry.guid, fetched.get(entry.guid) ?? withoutPhoto(entry)]));
   }
 
   #listOf({ address }: User): CustomerList {

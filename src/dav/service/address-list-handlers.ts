@@ -10,7 +10,8 @@ export const addressListHandlers = {
     for await (const { mailboxes, next } of store.recipients.all.byId(after, limits.entriesPerTurn)) {
       for (const mailbox of mailboxes) {
         const { aliases: _, ...entry } = principalOf(store, mailbox);
-        entries.push({ ...entry, isHidden: store.settings.of(mailbox.id).isHidden === true });
+        const isHidden = store.settings.of(mailbox.id).isHidden === true;
+        entries.push({ ...entry, isHidden, profile: isHidden ? undefined : store.recipients.profiles.of(mailbox.id) });
       }
       if (entries.length >= limits.entriesPerPage) return { entries, next: next ?? null };
     }

@@ -92,9 +92,11 @@ export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
     ...settings
   } = store.settings.of(mailbox.id);
   const importedScheme = importedSchemeOf(mailbox.credential);
+  const profile = store.recipients.profiles.of(mailbox.id);
   return {
     ...briefly(store, mailbox),
     ...(directoryAliases && { directoryAliases }),
+    ...(profile && { profile }),
     ...(sendOnBehalf && { sendOnBehalf }),
     ...(importedScheme !== undefined && { importedScheme }),
     ...(lockedMs !== null && { lockedMs }),

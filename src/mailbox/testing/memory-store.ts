@@ -88,6 +88,7 @@ export class MemoryStore implements CopyStore {
       rename: async () => undefined,
     },
     directoryAliases: { of: () => [], ownersOf: () => [], after: () => [], set: async () => undefined },
+    profiles: { of: () => undefined, photoOf: () => '' },
     signIn: noSignIn,
     access: {
       isShared: () => false,

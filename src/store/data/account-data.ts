@@ -3,6 +3,7 @@
 import * as v from 'valibot';
 import { count, matching } from '../../base/wire/schemas.ts';
 import { canonicalAddress } from '../../mail/address.ts';
+import { directoryProfile, photoData, profileTexts, textsFrom } from '../../mail/profile.ts';
 import { idFor } from '../delivery/further-recipients.ts';
 import type { Fact } from '../facts.ts';
 import type { Mailbox } from '../mail-types.ts';
@@ -10,6 +11,7 @@ import { planMailboxSettings } from '../mailbox-settings/plan-settings.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { planEndOfSessions, planLock } from '../recipients/accounts/plan-account.ts';
 import { recipientsSet, referencesTo } from '../recipients/plan-recipients.ts';
+import { planProfile } from '../recipients/profiles/plan-profile.ts';
 import { tiedFolderCount } from '../sharing/folder-rights.ts';
 import { BY_MAILBOX, type DataKind, ONLY_MOVED, part, type Revocation } from './data-kind.ts';
 
@@ -119,6 +121,28 @@ export const settings: DataKind = {
     // One record holds all settings, so the facts of the first revocation end both kinds.
     return kinds.flatMap((kind) => kind ?? []).map((kind, at) => ({ kind, name: '', facts: at === 0 ? facts : [] }));
   },
+};
+
+/** A restore may fill another person's mailbox, so it leaves the profile alone. */
+export const profile: DataKind = {
+  name: 'profile and photo',
+  tables: { profile: BY_MAILBOX, photo_chunk: BY_MAILBOX },
+  move: {
+    mailbox: part({
+      fields: {
+        profile: v.optional(
+          v.strictObject({ texts: profileTexts, photo: photoData, imported: v.optional(directoryProfile) }),
+        ),
+      },
+      read: ({ queries: { profiles } }, { id }: Mailbox) => {
+        const { profile: own, imported } = profiles.of(id);
+        const [texts, photo] = [textsFrom((field) => own?.[field]), profiles.photoOf(id).toString('base64')];
+        return { profile: (own ?? imported) && { texts, photo, imported } };
+      },
+      plan: (state, { id }, moved) => planProfile(state, id, moved.profile ?? {}),
+    }),
+  },
+  ...ONLY_MOVED,
 };
 
 export const access: DataKind = {

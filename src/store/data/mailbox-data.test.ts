@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { withActive, withScript } from '../../mail/sieve/script-set.ts';
+import { photoOf } from '../../mail/testing/photos.ts';
 import { TABLES, type Table } from '../database/schema.ts';
 import { CHANGE_SLICE_MESSAGES, REMOVED_MAILBOX_RETENTION_MS } from '../limits.ts';
 import type { Mailbox } from '../mail-types.ts';
@@ -43,6 +44,7 @@ async function fill(world: World): Promise<Mailbox> {
   await recipients.rename(id, { added: ['info@example.test'] });
   await settings.setLimits(id, { messages: 1_000 });
   await settings.set(id, { recipientsPerHour: 5 });
+  await recipients.change(id, { profile: { texts: { title: 'Buyer' }, photo: photoOf(1), imported: { fax: '2' } } });
   await recipients.access.setDelegate(id, 'a'.repeat(32), true);
   await recipients.access.addAppPassword(id, 'phone');
   await recipients.access.addPasskey(id, { id: 'a2V5', name: 'laptop', site: 'example.test', publicKey: 'cHVibGlj' });

@@ -25,6 +25,7 @@ import { threadLinks } from './thread-data.ts';
 export const MAILBOX_DATA: readonly DataKind[] = [
   accountData.limits,
   accountData.settings,
+  accountData.profile,
   accountData.access,
   accountData.account,
   signIn,

@@ -10,7 +10,7 @@
  *
  * A released migration never changes, not even its white space: databases are compared with its text.
  */
-import { FIRST_LEVEL } from '../../base/format-levels.ts';
+import { FIRST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import type { FactOf } from '../facts.ts';
 import { checksumColumn, type TableShape, table } from './table.ts';
 
@@ -82,6 +82,8 @@ export const MIGRATED_TABLES = {
     'body name object_uid revision is_deleted is_current start_ms end_ms is_marked details',
   ),
   purge: table('mailbox purged_ms', 'value'),
+  profile: table('mailbox', 'value'),
+  photo_chunk: table('mailbox start', 'bytes'),
 } as const satisfies Record<string, TableShape>;
 
 export type MigratedTable = keyof typeof MIGRATED_TABLES;
@@ -378,6 +380,15 @@ CREATE INDEX collection_object_time ON collection_object (folder, end_ms, start_
 CREATE INDEX collection_object_superseded ON collection_object (folder) WHERE is_current = 0;
 CREATE TRIGGER collection_objects_gone AFTER DELETE ON folder
   BEGIN DELETE FROM collection_object WHERE folder = old.id; END;
+`,
+  },
+  {
+    version: 31,
+    level: neededLevel.profiles,
+    tables: ['profile', 'photo_chunk'],
+    sql: `
+${created('profile', 'mailbox INTEGER, value TEXT NOT NULL')}
+${created('photo_chunk', 'mailbox INTEGER, start INTEGER, bytes BLOB NOT NULL')}
 `,
   },
 ];

@@ -74,6 +74,8 @@ export function describe(fact: OtherFact): string {
       return 'its rules (Sieve scripts) were changed';
     case 'SettingsSet':
       return 'settings of the mailbox were changed';
+    case 'ProfileSet':
+      return 'its profile or photo was changed';
     case 'AccountSet':
       return fact.lockedMs === null ? 'the account was set to unlocked' : 'the account was locked';
     case 'FoldersCreated':

@@ -15,6 +15,7 @@ import { planType } from './accounts/mailbox-access.ts';
 import { lockOwnerAfter, planEndOfSessions, planLock } from './accounts/plan-account.ts';
 import { planNames } from './plan-names.ts';
 import { planForwarding } from './plan-recipients.ts';
+import { type ProfileChange, planProfile } from './profiles/plan-profile.ts';
 import type { ForwardingChange, NameChange } from './recipient-changes.ts';
 
 /** GUIDs. */
@@ -38,6 +39,7 @@ export interface MailboxChange {
   /** The settings of a group. */
   readonly senders?: object | undefined;
   readonly sendOnBehalf?: GranteeChange | undefined;
+  readonly profile?: ProfileChange | undefined;
   readonly forwarding?: ForwardingChange | undefined;
   /** Unlinks the mailbox from its directory entry. */
   readonly unbinds?: boolean | undefined;
@@ -73,6 +75,8 @@ export function planChange(state: PlanContext, mailboxId: number, change: Mailbo
   if (isLocked === false) facts.push(...planLock(state, mailboxId, null));
   if (limits !== undefined) facts.push(planLimits(state, mailboxId, limits));
   if (settings !== undefined) facts.push(...planMailboxSettings(state, mailboxId, { ...kept, ...settings }));
+  // After the settings, which may hide the mailbox.
+  if (change.profile !== undefined) facts.push(...planProfile(state, mailboxId, change.profile));
   if (forwarding !== undefined) facts.push(...planForwarding(state, mailboxId, forwarding));
   if (unbinds) facts.push({ type: 'IdentityBound', mailboxId, identity: null });
   const named = names && planNames(state, mailboxId, names);

@@ -27,6 +27,7 @@ import { type MailboxChange, planChange } from './plan-change.ts';
 import { planReturnOfMailbox } from './plan-names.ts';
 import { planForwarding, planGroup, planMembers, settledRecipients } from './plan-recipients.ts';
 import { planMailboxRemoval } from './plan-removal.ts';
+import { type Profiles, storedProfiles } from './profiles/profiles.ts';
 import { sendersAnnotation } from './recipient-annotations.ts';
 import type { ForwardingChange, MembersChange, NameChange, NewGroup } from './recipient-changes.ts';
 import { type References, StoredReferences } from './references.ts';
@@ -37,6 +38,7 @@ export interface Recipients {
   /** The links between mailboxes and directory users. */
   readonly identities: Identities;
   readonly directoryAliases: DirectoryAliases;
+  readonly profiles: Profiles;
   /** Delegates, app passwords and passkeys. */
   readonly access: MailboxAccess;
   readonly signIn: SignIn;
@@ -127,6 +129,7 @@ export class StoredRecipients implements Recipients {
   readonly all: AllMailboxes;
   readonly identities: Identities;
   readonly directoryAliases: DirectoryAliases;
+  readonly profiles: Profiles;
   readonly access: MailboxAccess;
   readonly signIn: SignIn;
   readonly claims: AddressClaims;
@@ -139,6 +142,7 @@ export class StoredRecipients implements Recipients {
     this.all = allMailboxes(port);
     this.identities = new StoredIdentities(port);
     this.directoryAliases = directoryAliases(port);
+    this.profiles = storedProfiles(port);
     this.access = new StoredAccess(port, random);
     this.signIn = storedSignIn(port, random);
     this.claims = new StoredClaims(port);

@@ -295,6 +295,7 @@ export const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } 
     createdMs: id,
   }),
   IdentityBound: fc.record({ type: type('IdentityBound'), mailboxId: id, identity: fc.option(fc.uuid()) }),
+  ProfileSet: fc.record({ type: type('ProfileSet'), mailboxId: id, json: text, photo: fc.option(bytes) }),
   GroupCreated: fc.record({ type: type('GroupCreated'), id, guid, address, displayName: text, createdMs: id }),
   FolderContinued: fc.record({ type: type('FolderContinued'), folderId: id, uidNext: fc.nat({ max: MAX_UID }) }),
   ItemsArrived: fc.record({

@@ -161,7 +161,7 @@ function filesOf(command: Command, given: ParsedArguments): readonly ParameterIn
 function withFiles(command: Command, given: ParsedArguments): ParsedArguments {
   const texts = filesOf(command, given)
     .filter(({ isKeyFile }) => !isKeyFile)
-    .map(({ name }) => [name, fileParameter(name, String(given.parameters[name]))]);
+    .map(({ name, isPicture }) => [name, fileParameter(name, String(given.parameters[name]), isPicture)]);
   return texts.length === 0 ? given : { ...given, parameters: { ...given.parameters, ...Object.fromEntries(texts) } };
 }
 

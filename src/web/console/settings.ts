@@ -3,6 +3,7 @@
  * command both times. Only settings are compared: sizes, states and the active copy change by themselves.
  */
 import { labelOf } from './labels.ts';
+import { profileFields } from './tasks/profile.ts';
 import { actionFields, conditionFields } from './tasks/rule-fields.ts';
 
 type Rows = readonly Readonly<Record<string, unknown>>[];
@@ -196,6 +197,8 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
     chosenBy,
     columns: ['Priority', ...[...conditionFields, ...actionFields].map(({ name }) => name)],
   },
+  'Set-User': { command: 'Get-User', chosenBy, columns: ['DisplayName', ...profileFields.map(({ name }) => name)] },
+  'Set-UserPhoto': { command: 'Get-UserPhoto', chosenBy, columns: ['PictureData'] },
   'Set-TransportConfig': {
     command: 'Get-TransportConfig',
     columns: [

@@ -8,6 +8,7 @@ import { checkView, logIn, openFolder, USER, type Walk } from '../../support/web
 import { composerOf, press } from '../../support/webmail/writing.ts';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
+const PHOTO = 'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==';
 const CSV = [
   'First Name,Last Name,Company,E-mail Address,Mobile Phone',
   'Zoë,Müller,Harbour Ltd,zoe@harbour.test,+44 20 7946 0001',
@@ -21,6 +22,10 @@ const detailsOf = (page: Page) => page.getByRole('region', { name: 'Contact', ex
 
 export const walk: Walk = async (page, demo) => {
   await fillMailbox(demo, [{ from: 'Mara Lund <mara@lund.test>', subject: 'Hello', text: 'Hello' }]);
+  const Identity = 'user3@example.test';
+  const work = { Title: '<b>Buyer</b>', Department: 'Purchasing', Company: 'Example Ltd', Office: 'Tower 2' };
+  await demo.cmdlet('Set-User', { Identity, ...work, Phone: '+49 30 1234567' });
+  await demo.cmdlet('Set-UserPhoto', { Identity, PictureData: PHOTO });
   await logIn(page, demo, USER, '#contacts');
   await createAndEdit(page);
   await importAndExport(page);
@@ -101,8 +106,13 @@ async function searchAndDelete(page: Page): Promise<void> {
 
 async function findColleague(page: Page): Promise<void> {
   await openFolder(page.getByRole('link', { name: 'Global address list' }));
-  await page.getByLabel('Search contacts').fill('user');
+  await page.getByLabel('Search contacts').fill('purchasing');
   await page.getByRole('link', { name: /User 3/ }).click();
+  await detailsOf(page).getByText('<b>Buyer</b> · Purchasing · Example Ltd').waitFor();
+  await detailsOf(page).getByRole('link', { name: '+49 30 1234567' }).waitFor();
+  await detailsOf(page).getByText('Tower 2').waitFor();
+  await detailsOf(page).locator('img[src^="data:image/png"]').waitFor();
+  await checkView(page, 'colleague');
   await press(page, 'Write a message');
   await composerOf(page).locator('.recipient').getByText('user3@example.test').waitFor();
   const to = composerOf(page).getByLabel('To', { exact: true });

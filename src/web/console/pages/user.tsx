@@ -34,6 +34,7 @@ import {
   resetPassword,
   revokeSendOnBehalf,
 } from '../tasks/users.ts';
+import { Profile } from '../users/profile.tsx';
 import { WebLogin } from '../users/sign-in.tsx';
 import { Addresses, Memberships, Senders } from './recipient.tsx';
 import { Retention } from './retention.tsx';
@@ -62,6 +63,7 @@ export function UserPage({ detail }: PageProps) {
             <div class="columns">
               <div>
                 <Account user={user} />
+                <Profile user={user} />
                 <Addresses command="Set-Mailbox" page="mailboxes" row={user} />
                 <Forwarding user={user} />
                 <AutoReply user={user} />

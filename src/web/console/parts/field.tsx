@@ -8,6 +8,7 @@ import { download } from '../download.ts';
 import { labelOf, spaced, textOf } from '../labels.ts';
 import { useQuery, useSettled } from '../query.ts';
 import type { Typed } from '../route.ts';
+import { scaledPhoto } from '../scaled-photo.ts';
 import { errorMessageOf, type Property } from '../server.ts';
 import type { FieldSpec } from '../task.ts';
 
@@ -76,7 +77,7 @@ function Input(props: InputProps) {
       </select>
     );
   }
-  if (property.format === 'file' || property.format === 'key-file') return <FileInput {...props} />;
+  if (['file', 'key-file', 'picture'].includes(property.format ?? '')) return <FileInput {...props} />;
   if (property.format === 'password') return <Password {...props} />;
   if (props.kind === 'lines')
     return <textarea {...common} rows={4} value={value} onInput={(event) => onType(event.currentTarget.value)} />;
@@ -108,10 +109,13 @@ function choicesIn({ type, enum: values }: Property): Typed | undefined {
 function FileInput({ common, property, onType }: InputProps) {
   const input = useRef<HTMLInputElement>(null);
   const [fault, setFault] = useState('');
+  const isPicture = property.format === 'picture';
+  const contentOf = async (file: File) =>
+    isPicture ? await scaledPhoto(file) : textOfFile(new Uint8Array(await file.arrayBuffer()));
   const read = async (file: File | undefined): Promise<void> => {
     setFault('');
     try {
-      onType(file ? textOfFile(new Uint8Array(await file.arrayBuffer())) : '', file?.name);
+      onType(file ? await contentOf(file) : '', file?.name);
     } catch (error) {
       setFault(errorMessageOf(error));
       if (input.current !== null) input.current.value = '';
@@ -127,7 +131,13 @@ function FileInput({ common, property, onType }: InputProps) {
     void read(file);
   };
   const field = (
-    <input {...common} ref={input} type="file" onChange={(event) => void read(event.currentTarget.files?.[0])} />
+    <input
+      {...common}
+      ref={input}
+      type="file"
+      accept={isPicture ? 'image/*' : undefined}
+      onChange={(event) => void read(event.currentTarget.files?.[0])}
+    />
   );
   return (
     <>

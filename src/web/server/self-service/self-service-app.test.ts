@@ -89,6 +89,7 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     'save-contact': { ...card, etag: null, key: 'k'.repeat(16), contact: emptyContact() },
     'save-contact-group': { ...card, etag: null, key: change.key, label: 'A', add: [], remove: [] },
     'delete-contact': { ...card, etag: '' },
+    'address-list-photo': { name: anna.guid },
     'search-address-list': { text: '' },
     publication: { collection },
     publish: { collection, detail: 'full', renews: false },

@@ -61,7 +61,8 @@ export class AddressBook extends Observable {
 /** Müller is found by muller, and a phone number with or without its spaces. */
 function searchable(row: Page['rows'][number]): Row {
   const numbers = row.phones.map((phone) => phone.replace(/\D/g, ''));
-  const words = wordsOf([row.label, row.organisation, ...row.emails, ...numbers].join(' '));
+  const { title, department, office } = row.profile ?? {};
+  const words = wordsOf([row.label, row.organisation, title, department, office, ...row.emails, ...numbers].join(' '));
   return { ...row, searchText: ` ${words.join(' ')}` };
 }
 

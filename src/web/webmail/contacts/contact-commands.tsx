@@ -38,12 +38,12 @@ export async function createContact(preferred: Collection | undefined, contact =
   );
 }
 
-export async function addToContacts({ name, email }: EmailAddress): Promise<void> {
+export async function addToContacts({ name, email }: EmailAddress, contact = contactFrom(name, email)): Promise<void> {
   await syncBooks(({ isOwn }) => isOwn);
   const rows = collections.ofKind('addressBook').flatMap((each) => (each.isOwn ? bookOf(each).rows : []));
   const known = rows.find(({ emails }) => emails.some((each) => each.toLowerCase() === email.toLowerCase()));
   if (known) showToast({ text: t.isKnown(email, known.label) });
-  else if (await createContact(undefined, contactFrom(name, email))) showToast({ text: t.saved });
+  else if (await createContact(undefined, contact)) showToast({ text: t.saved });
 }
 
 /** Resolves with whether it was deleted. */

@@ -20,7 +20,7 @@ import { Avatar, IconButton } from '../ui/controls.tsx';
 import { useShortcuts } from '../ui/shortcuts.ts';
 import { showToast } from '../ui/toasts.tsx';
 import { useLoaded } from '../ui/use-loaded.tsx';
-import { type Contact, contactFrom } from './contact.ts';
+import { type Contact, colleagueFrom } from './contact.ts';
 import { addToContacts, deleteContact, editContact } from './contact-commands.tsx';
 import { editGroup, GroupMembers } from './group-views.tsx';
 
@@ -41,7 +41,7 @@ export function ContactDetails({ collection, row, onClose }: DetailsProps) {
     async (signal) => collection && callAction('contact', { collection: bookRef(collection), name }, { signal }),
     [row.etag],
   );
-  const contact = collection ? stored?.contact : contactFrom(label, email);
+  const contact = collection ? stored?.contact : colleagueFrom(row);
   const body = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     if (onePane.matches) body.current?.focus();
@@ -58,7 +58,7 @@ export function ContactDetails({ collection, row, onClose }: DetailsProps) {
   useShortcuts({ e: edit, '#': remove, Delete: remove });
   const addressOf = (to: string) => ({ name: label === to ? null : label, email: to });
   const recipients = group?.addresses ?? (email ? [addressOf(email)] : []);
-  const add = (): void => void addToContacts({ name: label, email });
+  const add = (): void => void addToContacts({ name: label, email }, contact);
   return (
     <>
       <div class="pane-bar">
@@ -72,7 +72,7 @@ export function ContactDetails({ collection, row, onClose }: DetailsProps) {
       <div class="reader-body" ref={body} tabIndex={-1}>
         <article class="contact">
           <div class="contact-head">
-            <Avatar address={{ name: label, email: email || label }} />
+            <Portrait row={row} />
             <div>
               <h2>{label || t.noName}</h2>
               <p class="quiet">{[contact?.title, contact?.department, row.organisation].filter(Boolean).join(' · ')}</p>
@@ -83,13 +83,25 @@ export function ContactDetails({ collection, row, onClose }: DetailsProps) {
               </button>
             )}
           </div>
-          {contact && <Facts contact={contact} onWrite={(to) => writeTo([addressOf(to)])} />}
+          {contact && (
+            <Facts contact={contact} office={row.profile?.office} onWrite={(to) => writeTo([addressOf(to)])} />
+          )}
           {group && <GroupMembers group={group} />}
           {status}
         </article>
       </div>
     </>
   );
+}
+
+/** The initials stand in for a photo that is loading or offline. */
+function Portrait({ row: { name, label, emails, profile } }: { row: Row }) {
+  const { value } = useLoaded(
+    async (signal) => profile?.photo && callAction('address-list-photo', { name }, { signal }),
+    [profile?.photo?.tag],
+  );
+  if (value?.url) return <img class="avatar" alt="" src={value.url} />;
+  return <Avatar address={{ name: label, email: emails[0] || label }} />;
 }
 
 function writeTo(recipients: readonly EmailAddress[], unreachable: readonly string[] = []): void {
@@ -99,7 +111,13 @@ function writeTo(recipients: readonly EmailAddress[], unreachable: readonly stri
   openComposer({ mode: 'mailto', url: `mailto:${encodeURIComponent(recipients.map(formatAddress).join(', '))}` });
 }
 
-function Facts({ contact, onWrite }: { contact: Contact; onWrite: (email: string) => void }) {
+interface FactsProps {
+  readonly contact: Contact;
+  readonly office: string | undefined;
+  readonly onWrite: (email: string) => void;
+}
+
+function Facts({ contact, office, onWrite }: FactsProps) {
   const { emails, phones, addresses, url, birthday, nickname, note } = contact;
   const fact = (name: keyof typeof t.fields, value: ComponentChildren, type: keyof typeof t.types = 'other') =>
     value && (
@@ -126,6 +144,7 @@ function Facts({ contact, onWrite }: { contact: Contact; onWrite: (email: string
       {addresses.map(({ type, street, postalCode, city, region, country }) =>
         fact('addresses', [street, `${postalCode} ${city}`.trim(), region, country].filter(Boolean).join('\n'), type),
       )}
+      {fact('office', office)}
       {fact('url', url && site)}
       {fact('birthday', birthday && formatBirthday(birthday))}
       {fact('nickname', nickname)}

@@ -53,10 +53,10 @@ export function ContactList({ rows, bookId, openName, isSearch }: Props) {
     <div class="rows" ref={scroller}>
       <ul aria-label={names.addressBook} style={{ height: `${rows.length * ROW_PX}px` }} onKeyDown={onKeyDown}>
         {items.map(({ index, start }) => {
-          const { name, label, organisation, emails, phones, members, bookId: ownId } = rows[index]!;
+          const { name, label, organisation, emails, phones, members, profile, bookId: ownId } = rows[index]!;
           const detail = [
             members ? groups.group : (emails[0] ?? phones[0]),
-            organisation,
+            profile?.department ?? organisation,
             isSearch && ownId === ADDRESS_LIST && t.addressList,
           ].filter((text) => text && text !== label);
           return (

@@ -35,6 +35,14 @@ export function contactFrom(name: string | null, email: string): Contact {
   return { ...EMPTY_CONTACT, givenName, familyName, emails: [{ type: 'other', value: email }] };
 }
 
+/** An entry of the global address list. */
+export function colleagueFrom({ label, emails: [email = ''], profile = {} }: OutputOf<'contacts'>['rows'][number]) {
+  const { company: organisation = '', department = '', title = '' } = profile;
+  const numbers = { work: profile.phone, mobile: profile.mobilePhone, home: profile.homePhone, fax: profile.fax };
+  const phones = Object.entries(numbers).flatMap(([type, value]) => (value ? { type, value } : []));
+  return { ...contactFrom(label, email), organisation, department, title, phones } as Contact;
+}
+
 /** The display name follows the names that it derives from, unless the user has given it another form. */
 export function withText(contact: Contact, name: TextName, text: string): Contact {
   const changed = { ...contact, [name]: text };

@@ -1,4 +1,4 @@
-/** Reads and writes the cards of an address book for the webmail. Photos never leave the server. */
+/** Reads and writes the cards of an address book for the webmail. Their photos never leave the server. */
 import { Problem } from '../../../../base/problem.ts';
 import type { Checked } from '../../../../base/wire/method.ts';
 import { type Card, parseCard, withRevision } from '../../../../contacts/card.ts';
@@ -7,6 +7,7 @@ import type { Contact, contactSchema } from '../../../../contacts/contact-schema
 import { categoriesOf, GROUP_PROPERTIES, type GroupEdit, membersOf, printGroup } from '../../../../contacts/group.ts';
 import type { DavClient } from '../../../../dav/front/dav-client.ts';
 import type { Target } from '../../../../dav/protocol.ts';
+import type { Profile } from '../../../../mail/profile.ts';
 import { contactActionLimits as limits } from './limits.ts';
 
 /** What the list shows and searches. */
@@ -23,6 +24,8 @@ export interface ContactRow {
   readonly categories?: readonly string[];
   /** Only for a group. */
   readonly members?: readonly string[];
+  /** Only in the global address list. */
+  readonly profile?: Profile | undefined;
 }
 
 /** The changes since a token. `isReset`: they start from an empty list. */

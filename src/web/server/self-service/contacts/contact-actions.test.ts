@@ -4,6 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { addressListLimits } from '../../../../dav/directory/limits.ts';
 import { cardText, readAll, targetOf } from '../../../../dav/testing/dav-world.ts';
 import { DEFAULT_ADDRESS_BOOK } from '../../../../mail/collection-names.ts';
+import { photoOf } from '../../../../mail/testing/photos.ts';
 import { startActionWorld } from '../testing/action-world.ts';
 import { contactActions as actions } from './contact-actions.ts';
 import { contactActionLimits as limits } from './limits.ts';
@@ -119,6 +120,18 @@ test('contact actions: the global address list: has only colleagues, and starts 
   const search = async (text: string) =>
     (await run(anna, actions['search-address-list'], { text })).map(({ address }) => address);
   assert.deepEqual([await search('BEN'), await search('eve')], [['ben@a.test'], []]);
+});
+
+test("contact actions: a colleague's profile and photo: not for another customer, and not once hidden", async (t) => {
+  const { world, anna, ben, run } = await start(t);
+  const eve = await world.addUser('eve2@b.test');
+  await ben.store.recipients.change(ben.mailbox.id, { profile: { texts: { mobilePhone: '7' }, photo: photoOf(1) } });
+  const photo = async (user = anna) => (await run(user, actions['address-list-photo'], { name: ben.user.guid })).url;
+  assert.deepEqual((await run(anna, actions['address-list'], {})).rows[1]?.phones, ['7']);
+  assert.deepEqual([await photo(), await photo(eve)], [`data:image/jpeg;base64,${photoOf(1)}`, null]);
+  await ben.store.settings.set(ben.mailbox.id, { isHidden: true });
+  await world.clock.advance(2 * addressListLimits.minFreshMs);
+  assert.equal(await photo(), null);
 });
 
 test('share actions: a share is added, raised and ended: the colleague may do just that', async (t) => {

@@ -58,11 +58,19 @@ export const contactActions = {
     const start = knownTag === tag ? Number(position) : 0;
     const page = [...entries.values().drop(start).take(limits.addressListRows)];
     const rows = page.map((entry) => {
-      const { guid: name, name: label, address } = entry;
-      return { name, etag: entry.etag, label, organisation: '', emails: [address], phones: [] };
+      const { guid: name, name: label, address, etag, profile } = entry;
+      const phones = [profile?.phone, profile?.mobilePhone, profile?.homePhone].filter((each) => each !== undefined);
+      return { name, etag, label, organisation: profile?.company ?? '', emails: [address], phones, profile };
     });
     const end = start + rows.length;
     return { isReset: knownTag !== tag, rows, removed: [], token: `${tag} ${end}`, hasMore: end < entries.size };
+  }),
+  /** A data URL, or null if the user's list has no such entry or it has no photo. */
+  'address-list-photo': action({ name: place.name }, async (visit, { name }) => {
+    const entry = (await visit.addressList.list(davUser(visit))).entries.get(name);
+    const found = entry?.profile?.photo && (await visit.addressList.photos([entry])).get(name);
+    const type = found?.entry.profile?.photo?.type;
+    return { url: found && type ? `data:image/${type};base64,${found.data}` : null };
   }),
   'search-address-list': action({ text: text(limits.searchCharacters) }, async (visit, given) => {
     const found = await visit.addressList.search(davUser(visit), given.text, limits.searchResults);

@@ -4,7 +4,7 @@ export const contactActionLimits = {
   /** Rows in one response. The front end parses a card for each. */
   pageRows: 500,
   /** The global address list needs no parsing. */
-  addressListRows: 2_000,
+  addressListRows: 1_000,
   /** A row has this many addresses and numbers, and each of its texts this many characters. */
   rowValues: 10,
   rowCharacters: 256,

@@ -1,0 +1,32 @@
+/** Plans the changes to a mailbox's profile. */
+import { assert } from '../../../base/assert.ts';
+import { type DirectoryProfile, describePhoto, type ProfileTexts, textsFrom } from '../../../mail/profile.ts';
+import type { Fact } from '../../facts.ts';
+import type { PlanContext } from '../../plan-context.ts';
+
+export interface ProfileChange {
+  readonly texts?: ProfileTexts | undefined;
+  /** In Base64. '' removes the photo. */
+  readonly photo?: string | undefined;
+  readonly imported?: DirectoryProfile | undefined;
+}
+
+/** Returns no facts if nothing changes. */
+export function planProfile({ queries }: PlanContext, mailboxId: number, change: ProfileChange): readonly Fact[] {
+  const before = queries.profiles.of(mailboxId);
+  const bytes = Buffer.from(change.photo ?? '', 'base64');
+  const kept = change.photo === undefined ? before.profile?.photo : undefined;
+  const photo = bytes.length === 0 ? kept : describePhoto(bytes);
+  assert(typeof photo !== 'string', 'The sender has checked the photo');
+  const texts = textsFrom((field) => (change.texts?.[field] ?? before.profile?.[field]) || undefined);
+  const json = JSON.stringify({
+    profile: unlessEmpty({ ...texts, photo }),
+    imported: unlessEmpty(change.imported ?? before.imported),
+  });
+  if (json === JSON.stringify(before)) return [];
+  return [{ type: 'ProfileSet', mailboxId, json, photo: photo?.tag === before.profile?.photo?.tag ? null : bytes }];
+}
+
+function unlessEmpty(values: object = {}): object | undefined {
+  return Object.values(values).some((value) => value !== undefined) ? values : undefined;
+}
