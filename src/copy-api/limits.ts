@@ -28,6 +28,8 @@ export const directoryLimits = {
   guidsAtOnce: 500,
   /** The photos in one response, and so in a front end's memory for one client. */
   photosAtOnce: 10,
+  /** The directory users for whom a hub remembers the hash of the photo. */
+  rememberedPhotos: 100_000,
   /** Levels of nested groups through which a right or an accepted sender is found. */
   maxMembershipRounds: 50,
   /** Entries in each of a group's two lists of accepted senders. */

@@ -16,6 +16,7 @@ const entries = [
   personEntry('anna', {
     objectClass: ['inetOrgPerson', 'inetLocalMailRecipient'],
     mailLocalAddress: ['info@example.test'],
+    title: 'Buyer',
   }),
   personEntry('bo'),
   {
@@ -120,6 +121,10 @@ test('directory: mail to a person, an alias and a group; logins; the directory h
   assert.equal(await mayLogIn('lind@example.test', 'cy-secret'), 'OK');
   const kept = await demo.cmdlet('Get-Mailbox', { Identity: 'lind@example.test' });
   assert.equal(kept[0]?.['DisplayName'], 'cy');
+
+  await waitFor('her profile is imported', async () =>
+    (await demo.cmdlet('Get-User', { Identity: 'anna@example.test' })).find((row) => row['Title'] === 'Buyer'),
+  );
 
   directory.hang();
   assert.equal(await send('info@example.test', 'alias, without a directory'), 'acknowledged');

@@ -132,6 +132,8 @@ export function baseEntries(): readonly Entry[] {
 function configurationIn(folder: string): string {
   return [
     ...SCHEMAS.map((name) => `include /etc/ldap/schema/${name}.schema`),
+    // Of Exchange's schema.
+    "attributetype ( 1.2.840.113556.1.4.7000.102.73 NAME 'msExchHideFromAddressLists' SYNTAX 1.3.6.1.4.1.1466.115.121.1.7 )",
     `pidfile ${folder}/slapd.pid`,
     'modulepath /usr/lib/ldap',
     'moduleload back_mdb',

@@ -14,6 +14,7 @@ import type { DirectorySettings } from '../../copy-api/mailflow/settings-methods
 import { trustedAuthorities } from '../../platform/certificates/trusted-authorities.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { GUID_ATTRIBUTE } from './ldap-entries.ts';
+import { photoAttributes } from './ldap-profile.ts';
 import type { LdapLimits } from './limits.ts';
 
 /**
@@ -211,7 +212,7 @@ export class LdapConnection {
 }
 
 function optionsOf({ scope, filter, attributes }: LdapQuery): SearchOptions {
-  return { scope, filter, attributes: [...attributes], explicitBufferAttributes: [GUID_ATTRIBUTE] };
+  return { scope, filter, attributes: [...attributes], explicitBufferAttributes: [GUID_ATTRIBUTE, ...photoAttributes] };
 }
 
 function isOfEntry(error: unknown): error is ResultCodeError {

@@ -7,6 +7,7 @@ import { assert } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { DirectorySettings } from '../../copy-api/mailflow/settings-methods.ts';
+import type { ProfileEntry } from '../../directory/user-directory/profile-importer.ts';
 import type {
   AddressOwner,
   DirectoryMatch,
@@ -30,6 +31,7 @@ import {
   x500Attributes,
   x500Filter,
 } from './ldap-entries.ts';
+import { photoAttributes, photosIn, profileAttributes, profileIn } from './ldap-profile.ts';
 import { type LdapLimits, ldapLimits } from './limits.ts';
 
 const ANYTHING = new PresenceFilter({ attribute: 'objectClass' });
@@ -89,6 +91,16 @@ export class LdapDirectory implements UserDirectory {
       }
     });
     return isRight ? person : 'wrong';
+  }
+
+  async profileOf(address: string): Promise<ProfileEntry | undefined> {
+    const attributes = [...entryAttributes, ...profileAttributes];
+    const entry = await this.#findOne(address, addressFilter(address), hasAddress, this.#only(), attributes);
+    if (entry === undefined || isGroup(entry)) return undefined;
+    return {
+      ...profileIn(entry),
+      readPhotos: async () => photosIn(await this.#reader().read(entry.dn, photoAttributes)),
+    };
   }
 
   /** Old mail also names people who fail the administrator's filter, such as those who have left. */
@@ -154,13 +166,14 @@ export class LdapDirectory implements UserDirectory {
     filter: Filter,
     has: (entry: Entry, name: string) => boolean,
     only = this.#only(),
+    attributes = entryAttributes,
   ): Promise<Entry | undefined> {
     const wanted = new AndFilter({ filters: [filter, ...only] });
     const request = {
       base: this.#settings.baseDn,
       scope: 'sub',
       filter: wanted,
-      attributes: entryAttributes,
+      attributes,
     } as const;
     const entries = await this.#ask((connection) => connection.search({ ...request, maxEntries: TWO }));
     const [found, other] = entries.filter((entry) => has(entry, name));

@@ -27,5 +27,7 @@ export const ldapLimits = {
   bindEveryMs: 10 * MINUTE_MS,
   /** The recorded aliases of all mailboxes are compared with the directory this often. */
   reviewAliasesEveryMs: HOUR_MS,
+  /** The pause between two imports of all profiles. It grows with the number of mailboxes. */
+  profilePause: { leastMs: 20_000, perMailboxMs: 1_000, mostMs: HOUR_MS },
 };
 export type LdapLimits = typeof ldapLimits;

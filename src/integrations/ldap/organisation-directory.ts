@@ -6,7 +6,7 @@
 import { sha256 } from '../../base/checksum.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
+import { isProblem, messageOf, type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { SharingOptions } from '../../base/shared/shared-state.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
@@ -14,6 +14,7 @@ import type { DirectorySettings } from '../../copy-api/mailflow/settings-methods
 import { type BindingParts, bindMailboxes } from '../../directory/user-directory/bind-mailboxes.ts';
 import { CachedUserDirectory } from '../../directory/user-directory/cached-user-directory.ts';
 import { fetchDirectorySettings } from '../../directory/user-directory/directory-settings.ts';
+import { ProfileImporter } from '../../directory/user-directory/profile-importer.ts';
 import { reviewAliases } from '../../directory/user-directory/review-aliases.ts';
 import type {
   AddressOwner,
@@ -53,13 +54,16 @@ export class OrganisationDirectory implements UserDirectory {
    * removed.
    */
   readonly #passes = [
-    { run: bindMailboxes, everyMs: ldapLimits.bindEveryMs, needsDirectory: true, dueMs: 0 },
-    { run: reviewAliases, everyMs: ldapLimits.reviewAliasesEveryMs, needsDirectory: false, dueMs: 0 },
+    { run: bindMailboxes, everyMs: () => ldapLimits.bindEveryMs, needsDirectory: true, dueMs: 0 },
+    { run: reviewAliases, everyMs: () => ldapLimits.reviewAliasesEveryMs, needsDirectory: false, dueMs: 0 },
+    { run: () => this.#importProfiles(), everyMs: () => this.#profilePauseMs(), needsDirectory: true, dueMs: 0 },
   ];
+  readonly #profiles: ProfileImporter;
   #cancelLook: Cancel | undefined;
 
   constructor(options: OrganisationDirectoryOptions) {
     this.#options = options;
+    this.#profiles = new ProfileImporter(options.logger);
   }
 
   /** Why the directory is unreachable. Null if it is reachable, and undefined if none is configured. */
@@ -131,7 +135,7 @@ export class OrganisationDirectory implements UserDirectory {
     const people: BindingParts['people'] = {
       ownerOf: async (address) => {
         if (this.#current === current) return await current?.people.ownerOf(address);
-        throw temporaryProblem('DirectoryAway', 'Cannot query the directory: its settings have changed.');
+        throw settingsChanged();
       },
       resolve: this.resolve.bind(this),
       verify: this.verify.bind(this),
@@ -144,8 +148,24 @@ export class OrganisationDirectory implements UserDirectory {
         if (!isProblem(error)) logger.error({ error: messageOf(error) }, 'directory: internal error');
         return false;
       });
-      pass.dueMs = isWhole ? clock.monotonicMs() + pass.everyMs : 0;
+      pass.dueMs = isWhole ? clock.monotonicMs() + pass.everyMs() : 0;
     }
+  }
+
+  /** It has connections of its own, so that a huge photo cannot break one on which logins wait. */
+  async #importProfiles(): Promise<boolean> {
+    const current = this.#current;
+    if (current === undefined) return false;
+    const ldap = new (await import('./ldap-directory.ts')).LdapDirectory(current.settings, this.#options.clock);
+    const source = (address: string) =>
+      this.#current === current ? ldap.profileOf(address) : Promise.reject(settingsChanged());
+    await this.#profiles.run(this.#options.finders, source).finally(() => ldap.close());
+    return true;
+  }
+
+  #profilePauseMs(): number {
+    const { leastMs, perMailboxMs, mostMs } = ldapLimits.profilePause;
+    return Math.min(Math.max(leastMs, this.#profiles.mailboxes * perMailboxMs), mostMs);
   }
 
   /** Records the outcome of a query that went to the directory itself, not to the cache. */
@@ -209,4 +229,8 @@ export class OrganisationDirectory implements UserDirectory {
     const people = new CachedUserDirectory(asked, clock, sharedState, scope);
     return { settings, ldap, faults, people };
   }
+}
+
+function settingsChanged(): Problem {
+  return temporaryProblem('DirectoryAway', 'Cannot query the directory: its settings have changed.');
 }

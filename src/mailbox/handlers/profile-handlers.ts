@@ -14,4 +14,6 @@ export const profileHandlers: readonly CopyHandler[] = [
       return { photo: recipients.profiles.of(mailbox.id)?.photo, data: recipients.profiles.photoOf(mailbox.id) };
     }),
   ),
+  committed(profileMethods.importing, ({ recipients }, { afterId }) => recipients.profiles.importing(afterId)),
+  committed(profileMethods.import, ({ recipients }, { mailbox, ...read }) => recipients.profiles.import(mailbox, read)),
 ];

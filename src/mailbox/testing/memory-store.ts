@@ -88,7 +88,12 @@ export class MemoryStore implements CopyStore {
       rename: async () => undefined,
     },
     directoryAliases: { of: () => [], ownersOf: () => [], after: () => [], set: async () => undefined },
-    profiles: { of: () => undefined, photoOf: () => '' },
+    profiles: {
+      of: () => undefined,
+      photoOf: () => '',
+      importing: () => ({ mailboxes: [], next: null }),
+      import: async () => undefined,
+    },
     signIn: noSignIn,
     access: {
       isShared: () => false,

@@ -161,7 +161,7 @@ function formerName({ guid }: Mailbox): string {
   return `former.${guid}@`;
 }
 
-function isLocal({ queries }: PlanContext, { id, credential }: Mailbox): boolean {
+export function isLocal({ queries }: PlanContext, { id, credential }: Mailbox): boolean {
   return credential !== null || queries.recipients.isGroup(id) || queries.access.isShared(id);
 }
 
