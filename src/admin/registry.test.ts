@@ -81,7 +81,8 @@ test('registry: every row that a command returns has exactly its columns', async
   const cluster = new FakeCluster();
   const guid = '1'.padStart(32, '0');
   const photo = { tag: '', type: 'png', sizeBytes: 3 };
-  cluster.mailboxes.push({ guid, address: 'a@example.test', displayName: '', createdMs: 0, profile: { photo } });
+  const mailbox = { guid, address: 'a@example.test', displayName: '', createdMs: 0, profile: { photo } };
+  cluster.mailboxes.push(mailbox);
   cluster.copyAnswers['profile-photos'] = [{ photo, data: 'AAAA' }];
   const owner = { guid, address: 'a@example.test', aliases: [], name: '', type: 'user' };
   const calendar = { kind: 'calendar', name: 'default', owner, properties: {}, access: 'manage', syncToken: '' };

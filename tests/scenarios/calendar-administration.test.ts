@@ -242,3 +242,12 @@ test("a domain's next owner: gets no share of the earlier users, also when those
   // The removed user is not shown by her address, which is somebody else's now.
   assert.doesNotMatch(JSON.stringify(await run('Get-MailboxAccess', { Identity: FORMER })), /eva@/);
 });
+
+test('a list: permissions of calendars: are added and raised once, and never lowered', async (t) => {
+  const { run } = await startCalendarWorld(t);
+  await run(...share(ANNA, BEN));
+  const FromCsv = `Email,CalendarEditors,CalendarReviewers\n${ANNA},${BEN},${BEN};${CY}`;
+  assert.deepEqual([(await run('New-Mailbox', { FromCsv })).length, await run('New-Mailbox', { FromCsv })], [1, []]);
+  const rows = await run('Get-MailboxFolderPermission', { Identity: `${ANNA}:/Calendar` });
+  assert.deepEqual(valuesOf(rows, 'User', 'AccessRights'), [`${BEN} Editor`, `${CY} Reviewer`]);
+});

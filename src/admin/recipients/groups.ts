@@ -33,6 +33,10 @@ export const groupsIn = listing<FoundGroup['mailbox']>((context, { name }) =>
   context.askActiveCopy(name, recipientMethods.groups, undefined),
 );
 
+export function isGroup(found: { readonly mailbox: object }): found is FoundGroup {
+  return 'members' in found.mailbox;
+}
+
 /** The groups of one storage group that have a direct member with one of these addresses or references. */
 export async function groupsWith(
   context: AdminContext,

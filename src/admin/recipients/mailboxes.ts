@@ -35,8 +35,9 @@ export async function createSharedMailbox(
   context: AdminContext,
   group: StorageGroup,
   names: { address: string; displayName: string; isRoom?: true },
+  measured?: CapacityField,
 ): Promise<ListedMailbox> {
-  const within = await domainCapacityFor(context, group, names.address);
+  const within = measured ?? (await domainCapacityFor(context, group, names.address));
   return await context.askActiveCopy(group.name, recipientMethods.createSharedMailbox, { ...names, ...within });
 }
 
@@ -168,6 +169,13 @@ export function selectNamed<T extends FoundMailbox>(mailboxes: readonly T[], ide
 /** The primary address comes first. */
 export function addressesOf({ address, otherAddresses = [] }: FoundMailbox['mailbox']): readonly string[] {
   return [address, ...otherAddresses];
+}
+
+/** Maps every canonical address to its owner. */
+export function byAddress(all: readonly FoundMailbox[]): ReadonlyMap<string, FoundMailbox> {
+  return new Map(
+    all.flatMap((found) => addressesOf(found.mailbox).map((each) => [canonicalAddress(each), found] as const)),
+  );
 }
 
 export const recipientColumns: readonly Column[] = [

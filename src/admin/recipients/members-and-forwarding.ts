@@ -26,7 +26,7 @@ import { mailAddressIn } from '../parameters/text-forms.ts';
 import { warnOfJournal } from '../policy-storage/named-recipients.ts';
 import { type FoundGroup, groupsIn } from './groups.ts';
 import { type Forwarding, forwardMail } from './mailbox-requests.ts';
-import { addressesOf, type FoundMailbox, mailboxesIn, selectNamed } from './mailboxes.ts';
+import { addressesOf, byAddress, type FoundMailbox, mailboxesIn, selectNamed } from './mailboxes.ts';
 import { currentRecipients, inRequests } from './references.ts';
 
 export interface NamedRecipients {
@@ -254,14 +254,7 @@ class PeopleOfAll {
   }
 
   #indexOf(group: StorageGroup): Promise<ReadonlyMap<string, FoundMailbox>> {
-    const index =
-      this.#indexes.get(group) ??
-      this.#listOf(group).then(
-        (list) =>
-          new Map(
-            list.flatMap((each) => addressesOf(each.mailbox).map((name) => [canonicalAddress(name), each] as const)),
-          ),
-      );
+    const index = this.#indexes.get(group) ?? this.#listOf(group).then(byAddress);
     this.#indexes.set(group, index);
     return index;
   }

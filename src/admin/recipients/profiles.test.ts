@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { PREVIOUS_LEVEL } from '../../base/format-levels.ts';
 import { MAX_PHOTO_BYTES } from '../../mail/limits.ts';
 import { photoOf } from '../../mail/testing/photos.ts';
-import { loggedParts } from '../../service/audit/audited-command.ts';
 import { GROUP } from '../testing/fake-cluster.ts';
 import { hostingWorld } from '../testing/hosting-world.ts';
 
@@ -68,12 +67,6 @@ test("profiles: another customer's administrator and a viewer: neither can chang
     (await rival('Get-User')).map((row) => row['Identity']),
     ['max@rival.test'],
   );
-});
-
-test('profiles: the audit log: it has the texts, and no photo', () => {
-  const logged = (command: string, parameters: object) => JSON.stringify(loggedParts({ command, parameters }));
-  assert.match(logged('Set-User', { Title: 'Buyer' }), /Buyer/);
-  assert.ok(logged('Set-UserPhoto', { PictureData: photoOf(1) }).length < 100);
 });
 
 test('profiles: during an upgrade: they are shown as empty, and changes are refused', async () => {

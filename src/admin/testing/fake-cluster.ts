@@ -123,7 +123,6 @@ export class FakeCluster implements AdminContext {
     createdMs: number;
     otherAddresses?: string[];
     quota?: object;
-    profile?: object;
   }[] = [];
   /** The active copy's responses to requests about mailboxes. */
   copyAnswers: Record<string, unknown> = { groups: [] };

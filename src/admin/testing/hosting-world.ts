@@ -14,7 +14,8 @@ export function hostingWorld() {
   cluster.described = { acceptedDomains: cluster.acceptedDomains };
   cluster.others = { Second: cluster.group };
   cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
-  const [first, second] = [1, 2].map((seed) => makeWorld({ seed }).store);
+  const worlds = [1, 2].map((seed) => makeWorld({ seed }));
+  const [first, second] = worlds.map(({ store }) => store);
   const stores = { first: present(first, 'the first'), second: present(second, 'the second') };
   const handlers = { first: handlersOver(stores.first), second: handlersOver(stores.second) };
   cluster.hasStores = true;
@@ -30,5 +31,12 @@ export function hostingWorld() {
       cluster.caller = { name: null, domains };
       return (await execute(cluster, { command, parameters }, role)).rows;
     };
-  return { cluster, ...stores, as, hoster: as(), customer: as(['own.test']) };
+  return {
+    cluster,
+    ...stores,
+    records: () => worlds.map(({ journal }) => journal.records.length),
+    as,
+    hoster: as(),
+    customer: as(['own.test']),
+  };
 }

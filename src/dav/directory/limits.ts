@@ -4,7 +4,7 @@ import { MINUTE_MS, SECOND_MS } from '../../base/units.ts';
 export const addressListLimits = {
   /** The mailboxes that a copy reads before it yields, and the approximate number in one response. */
   entriesPerTurn: 100,
-  entriesPerPage: 1_000,
+  entriesPerPage: 500,
   /** A front end reads the list again after a time that grows with its size: a minute for 20,000 entries. */
   minFreshMs: 2 * SECOND_MS,
   freshMsPerEntry: 3,

@@ -104,7 +104,7 @@ async function findOpened(context: AdminContext, change: Change): Promise<FoundM
   );
 }
 
-async function delegatesOf(context: AdminContext, { group, mailbox }: FoundMailbox): Promise<readonly string[]> {
+export async function delegatesOf(context: AdminContext, { group, mailbox }: FoundMailbox): Promise<readonly string[]> {
   return await context.askActiveCopy(group.name, accessMethods.delegates, { address: mailbox.address });
 }
 

@@ -7,6 +7,7 @@ import { adminLimits } from '../../limits.ts';
 import { fileText, flag, lineOfText, mailAddress, name, password } from '../../parameters/schemas.ts';
 import { placeRecipient } from '../../placement/place-mailboxes.ts';
 import { withAddresses } from '../addresses/claimed-addresses.ts';
+import { isGroup } from '../groups.ts';
 import { mailboxColumns, mailboxRow } from '../mailbox-rows.ts';
 import { createMailbox, createSharedMailbox } from '../mailboxes.ts';
 import { refuseShortPassword } from '../sign-in/minimum-length.ts';
@@ -19,7 +20,7 @@ export const newMailbox = declareCommand({
   name: 'New-Mailbox',
   synopsis: "Creates a user's mailbox, a shared one or a room, or many from a CSV file or a Dovecot passwd-file.",
   description:
-    'Creates a mailbox with the folders INBOX, Drafts, Sent, Trash, Junk and Archive. On success, the mailbox is on every copy that the replication mode requires. Without a password the user cannot log in. With -FromCsv or -FromPasswdFile, validates the whole file and then creates one mailbox per row. Password hashes in the file keep working, and are replaced at the first login. Existing users are left unchanged, so the same file can be run again.',
+    'Creates a mailbox with the folders INBOX, Drafts, Sent, Trash, Junk and Archive. On success, the mailbox is on every copy that the replication mode requires. Without a password the user cannot log in. With -FromCsv or -FromPasswdFile, validates the whole file and then creates one mailbox or group per row. Password hashes in the file keep working, and are replaced at the first login. Existing recipients take the profile texts of the file, and gain its aliases, members and permissions. They lose nothing, so the same file can be run again.',
   parameters: () =>
     z.strictObject({
       Identity: mailAddress.describe('The mail address, in an accepted domain.').optional(),
@@ -30,7 +31,7 @@ export const newMailbox = declareCommand({
         'Creates a room: a shared mailbox that accepts an invitation if it is free, and declines it otherwise.',
       ),
       FromCsv: fileText(
-        'A CSV file of users from a spreadsheet, Active Directory, Exchange, Microsoft 365 or Google Workspace, with a header row: EmailAddress, DisplayName (or FirstName and LastName), Password or PasswordHash, OtherAddresses, Quota, StorageGroup.',
+        'A CSV file of users from a spreadsheet, Active Directory, Exchange, Microsoft 365 or Google Workspace, with a header row: EmailAddress, DisplayName (or FirstName and LastName), Password or PasswordHash, OtherAddresses, Quota, StorageGroup; the fields of Set-User; RecipientTypeDetails for shared mailboxes, rooms and groups; Members, FullAccess, SendAs, GrantSendOnBehalfTo, CalendarEditors, CalendarReviewers.',
       ).optional(),
       FromPasswdFile: fileText(
         'A Dovecot passwd-file, with lines of the form user:password:uid:gid:gecos:home:shell:extra fields.',
@@ -74,15 +75,18 @@ export const newMailbox = declareCommand({
     { line: 'New-Mailbox -FromCsv people.csv', what: 'Creates the mailboxes of a whole organisation.' },
     { line: 'New-Mailbox -FromPasswdFile users', what: "Creates Dovecot's users, who keep their passwords." },
   ],
-  handler: async (context, parameters) => {
+  handler: async (context, parameters, _, role) => {
     const { Identity: address, DisplayName: displayName, Password: secret } = parameters;
     const isShared = parameters.Shared || parameters.Room;
     const list = listOf(parameters, context.acceptedDomains);
     if (list !== undefined) {
       if (address !== undefined || displayName !== '' || secret !== undefined || isShared) throw oneOrMany();
       const { StorageGroup: storageGroup, UpdatePasswords: updatesPasswords } = parameters;
-      const made = await makeMailboxes(context, list, { storageGroup, updatesPasswords });
-      return made.map(({ group, mailbox }) => mailboxRow(group, mailbox));
+      const made = await makeMailboxes(context, list, { storageGroup, updatesPasswords, role });
+      return made.map((found) => ({
+        ...mailboxRow(found.group, found.mailbox),
+        ...(isGroup(found) && { RecipientTypeDetails: 'MailUniversalDistributionGroup' }),
+      }));
     }
     if (address === undefined || parameters.DefaultScheme !== undefined || parameters.UpdatePasswords)
       throw oneOrMany();

@@ -1,33 +1,40 @@
 /**
- * Creates many mailboxes. The whole list is validated first. Existing mailboxes only gain the addresses that they lack,
- * so a list can be run again after a failure or with new users.
+ * Creates many mailboxes and groups. The whole list is validated first. Existing ones lose nothing, and only gain what
+ * the list has and they lack, so a list can be run again after a failure or with new users.
  */
 
+import { neededLevel } from '../../../base/format-levels.ts';
 import { abbreviatedList, isProblem, Problem } from '../../../base/problem.ts';
+import { formatLevelOf } from '../../../cluster/register/format-level.ts';
+import type { ChangeParts } from '../../../copy-api/accounts/mailbox-change.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
 import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../../mail/address.ts';
 import { MAX_ALIASES } from '../../../mail/limits.ts';
+import { profileFields } from '../../../mail/profile.ts';
 import { domainOf } from '../../../mail/transit/outgoing/outgoing.ts';
 import type { AdminContext } from '../../context.ts';
 import { askEach } from '../../each-storage-group.ts';
 import { type CapacityField, mustAllFit } from '../../hosting/domain-use.ts';
 import { findStorageGroup, type StorageGroup, storageGroupsOf } from '../../objects.ts';
+import type { Permission } from '../../permissions.ts';
 import { claimIfPossible, type Place, planPlaces } from '../../placement/place-mailboxes.ts';
 import { addressTaken, cachedIn } from '../addresses/cached-addresses.ts';
 import { withAddresses } from '../addresses/claimed-addresses.ts';
 import { applyChange } from '../change-mailbox.ts';
-import { groupsIn } from '../groups.ts';
+import { type FoundGroup, findGroup, groupsIn, isGroup } from '../groups.ts';
 import { mailboxesAmong } from '../mailbox-lists.ts';
 import { setLimits } from '../mailbox-rows.ts';
 import {
-  addressesOf,
+  byAddress,
   createMailbox,
+  createSharedMailbox,
   type FoundMailbox,
   type ListedMailbox,
   mailboxesIn,
   mayLogIn,
 } from '../mailboxes.ts';
+import { addRelations } from './bulk-relations.ts';
 import { refuseShortPasswords, updatePasswords, warnOfOpenAccounts } from './import-passwords.ts';
 import { type ListedUser, refuseUserList, type UserList } from './user-list.ts';
 
@@ -42,33 +49,37 @@ interface Plan extends Place {
   readonly added: readonly string[];
 }
 
+interface Options {
+  readonly storageGroup: string | undefined;
+  readonly updatesPasswords: boolean;
+  readonly role: Permission;
+}
+
 /**
- * Returns the mailboxes that were created or changed. Throws Problem('ListInvalid'), or the error that stopped it, with
- * how far it got.
+ * Returns the mailboxes and groups that were created or changed. Throws Problem('ListInvalid'), or the error that
+ * stopped it, with how far it got.
  */
 export async function makeMailboxes(
   context: AdminContext,
-  { people, unused, notes }: UserList,
-  { storageGroup, updatesPasswords }: { storageGroup: string | undefined; updatesPasswords: boolean },
+  list: UserList,
+  { storageGroup, updatesPasswords, role }: Options,
 ): Promise<readonly FoundMailbox[]> {
+  const people = await storable(context, list.people);
   if (context.caller.domains !== undefined && people.some((person) => person.storageGroup !== undefined))
     refuseUserList(['your role may not choose storage groups, so remove the column StorageGroup']);
   const plans = await planOf(context, people, storageGroup);
-  await refuseShortPasswords(context, updatesPasswords ? plans : plans.filter(({ known }) => known === undefined));
-  const needed = plans.filter(({ known, added }) => known === undefined || added.length > 0);
+  const fresh = plans.filter(({ known }) => known === undefined);
+  await refuseShortPasswords(context, updatesPasswords ? plans : fresh);
+  const needed = plans.filter(
+    ({ person, known, added }) => known === undefined || added.length > 0 || missingParts(person, known) !== undefined,
+  );
   const roomOf = await mustAllFit(
     context,
-    plans.flatMap(({ known, person }) => (known === undefined ? person : [])),
+    fresh.flatMap(({ person }) => (person.kind === 'group' ? [] : person)),
   );
-  if (unused.length > 0) context.reportProgress(`Not used: the columns ${unused.join(', ')}`);
-  for (const note of notes) context.reportProgress(`Warning: ${note}`);
-  warnOfOpenAccounts(context, plans);
-  const kept = plans.filter(hasOtherLimits).map(({ person }) => person.address);
-  if (kept.length > 0)
-    context.reportProgress(
-      `Not used: the quota of ${abbreviatedList(kept, 1)}, whose mailbox already exists. Set-Mailbox changes it`,
-    );
+  warnOfUnused(context, list, plans);
   const made: FoundMailbox[] = [];
+  const changed = new Map<string, FoundMailbox>();
   const make = (plan: Plan) => carryOut(context, plan, roomOf(plan.group, plan.person.address));
   try {
     for (let first = 0; first < needed.length; first += directoryLimits.claimsAtOnce) {
@@ -80,16 +91,40 @@ export async function makeMailboxes(
             made.push(...(await Promise.all(same.slice(start, start + AT_ONCE).map(make))));
         });
     }
+    for (const each of [...made, ...(await addRelations(context, people, role))]) changed.set(each.mailbox.guid, each);
   } catch (error) {
     if (!isProblem(error)) throw error;
     const state = `${made.length} of ${needed.length} mailboxes exist. Run the command again to continue`;
     throw new Problem(error.code, `${error.message} ${state}.`, { temporary: error.temporary, cause: error });
   }
   if (updatesPasswords) await updatePasswords(context, plans);
-  const there = people.length - needed.length;
-  if (there > 0) context.reportProgress(`${there} of ${people.length} already existed`);
+  const [there, updated] = [plans.length - fresh.length, changed.size - fresh.length];
+  const updates = updated > 0 ? `. Changed: ${updated}` : '';
+  if (there > 0) context.reportProgress(`${there} of ${people.length} already existed${updates}`);
   const places = new Map(plans.map(({ known, address }, place) => [known?.address ?? address, place]));
-  return made.sort((one, other) => (places.get(one.mailbox.address) ?? 0) - (places.get(other.mailbox.address) ?? 0));
+  const placeOf = ({ mailbox }: FoundMailbox) => places.get(mailbox.address) ?? 0;
+  return [...changed.values()].sort((one, other) => placeOf(one) - placeOf(other));
+}
+
+/** During an upgrade, the rest of the list is still imported. */
+async function storable(context: AdminContext, people: readonly ListedUser[]): Promise<readonly ListedUser[]> {
+  if (!people.some(({ profile }) => profile) || formatLevelOf(await context.register()) >= neededLevel.profiles)
+    return people;
+  context.reportProgress('Not used: phones, titles and the like. Run the command again after Set-ClusterVersion');
+  return people.map(({ profile: _, ...person }) => person);
+}
+
+function warnOfUnused(context: AdminContext, { unused, notes }: UserList, plans: readonly Plan[]): void {
+  if (unused.length > 0) context.reportProgress(`Not used: the columns ${unused.join(', ')}`);
+  for (const note of notes) context.reportProgress(`Warning: ${note}`);
+  warnOfOpenAccounts(context, plans);
+  for (const [what, differs] of Object.entries({ quota: hasOtherLimits, type: hasOtherKind })) {
+    const kept = plans.filter(differs).map(({ person }) => person.address);
+    if (kept.length > 0)
+      context.reportProgress(
+        `Not used: the ${what} of ${abbreviatedList(kept, 1)}, whose mailbox already exists. Set-Mailbox changes it`,
+      );
+  }
 }
 
 function newAddressesOf({ known, address, added }: Plan): readonly string[] {
@@ -111,16 +146,13 @@ async function planOf(
     const [taken] = await cachedIn(context, each, wanted);
     if (taken !== undefined) throw addressTaken(taken, each.group);
   }
-  const distributionGroups = answers.flatMap(({ groups }) => groups);
-  const owners = ownersOf([...answers.flatMap(({ mailboxes }) => mailboxes), ...distributionGroups]);
+  const owners = byAddress(answers.flatMap(({ mailboxes, groups }) => [...mailboxes, ...groups]));
   const accepted = new Set(context.acceptedDomains.map(canonicalDomain));
   const faults: string[] = [];
   const plans = people.flatMap((person) => {
     const { address, others, line } = person;
     const owner = owners.get(canonicalAddress(address));
-    const isGroup = distributionGroups.some((group) => group === owner);
-    const fault =
-      foreignOf([address, ...others], accepted) ?? (isGroup ? `${address} is a group` : takenOf(others, owners, owner));
+    const fault = foreignOf([address, ...others], accepted) ?? clashOf(person, owner) ?? takenOf(others, owners, owner);
     if (fault !== undefined) faults.push(`line ${line}: ${fault}`);
     const added = others.filter((other) => !owners.has(canonicalAddress(other)));
     if ((owner?.mailbox.otherAddresses?.length ?? 0) + added.length > MAX_ALIASES)
@@ -128,7 +160,7 @@ async function planOf(
     try {
       const named = person.storageGroup ?? storageGroup;
       const group = owner?.group ?? (named === undefined ? undefined : findStorageGroup(document, named));
-      return [{ person, address, group, known: owner?.mailbox, added }];
+      return [{ person, address, group, staysWithDomain: person.kind !== undefined, known: owner?.mailbox, added }];
     } catch (error) {
       if (!isProblem(error)) throw error;
       faults.push(`line ${line}: ${error.message.replace(/\.$/, '')}`);
@@ -165,14 +197,35 @@ function hasOtherLimits({ person: { limits }, known }: Plan): boolean {
   return Object.entries(limits).some(([name, value]) => value !== quota[name as keyof typeof limits]);
 }
 
-type Owners = ReadonlyMap<string, FoundMailbox>;
-
-/** Maps every address to its owner. */
-function ownersOf(all: readonly FoundMailbox[]): Owners {
-  return new Map(
-    all.flatMap((found) => addressesOf(found.mailbox).map((each) => [canonicalAddress(each), found] as const)),
-  );
+function hasOtherKind({ person: { kind }, known }: Plan): boolean {
+  if (known === undefined || kind === undefined || kind === 'group') return false;
+  return kind !== (known.isRoom ? 'room' : known.isShared && 'shared');
 }
+
+function clashOf({ address, kind }: ListedUser, owner: FoundMailbox | undefined): string | undefined {
+  if (owner === undefined || isGroup(owner) === (kind === 'group')) return undefined;
+  return `${address} is a ${isGroup(owner) ? 'group' : 'mailbox'}`;
+}
+
+/** Undefined if the mailbox or group has the list's profile and restrictions. */
+function missingParts(
+  { kind, profile, isHidden, requiresLogin }: ListedUser,
+  known: ListedMailbox & Partial<FoundGroup['mailbox']>,
+): ChangeParts | undefined {
+  const { address } = known;
+  const settings = {
+    ...(isHidden && !(known.isHidden ?? known.settings?.isHidden) && { isHidden }),
+    ...(requiresLogin && !known.requiresLogin && { requiresLogin }),
+  };
+  const differs = profileFields.some((field) => profile?.[field] && profile[field] !== known.profile?.[field]);
+  const parts: ChangeParts = {
+    ...(Object.keys(settings).length > 0 && { [kind === 'group' ? 'senders' : 'settings']: { address, settings } }),
+    ...(differs && { profile: { address, texts: profile } }),
+  };
+  return Object.keys(parts).length > 0 ? parts : undefined;
+}
+
+type Owners = ReadonlyMap<string, FoundMailbox>;
 
 function foreignOf(addresses: readonly string[], accepted: ReadonlySet<string>): string | undefined {
   const foreign = addresses.find((each) => !accepted.has(domainOf(each)));
@@ -194,22 +247,32 @@ async function carryOut(
 ): Promise<FoundMailbox> {
   const mailbox = known ?? (await makeOne(context, group, person, within));
   const { address, otherAddresses = [] } = mailbox;
+  const parts = missingParts(person, mailbox);
+  if (parts !== undefined) await applyChange(context, { group, mailbox }, parts);
   if (added.length > 0)
     await context.askActiveCopy(group.name, recipientMethods.renameMailbox, { address, change: { added } });
-  return { group, mailbox: { ...mailbox, otherAddresses: [...otherAddresses, ...added] } };
+  const hidden = person.isHidden && { settings: { ...mailbox.settings, isHidden: true } };
+  return { group, mailbox: { ...mailbox, ...hidden, otherAddresses: [...otherAddresses, ...added] } };
 }
 
 async function makeOne(
   context: AdminContext,
   group: StorageGroup,
-  { address, displayName, password, isLocked, limits }: ListedUser,
+  { address, displayName, kind, password, isLocked, limits }: ListedUser,
   within: CapacityField,
 ): Promise<ListedMailbox> {
+  if (kind === 'group') {
+    // It rejects all mail until it has members, which come after its restrictions.
+    await context.askActiveCopy(group.name, recipientMethods.createGroup, { address, displayName, members: [] });
+    return (await findGroup(context, address)).mailbox;
+  }
   const credential = password === undefined ? null : await context.loginCredential(password);
   const listed = { ...within, quotaBytes: limits?.storageBytes };
   // A locked user gets the password together with the lock, so that an interruption leaves no open account.
   const first = { address, displayName, credential: isLocked ? null : credential };
-  const mailbox = await createMailbox(context, group, first, listed);
+  const mailbox = await (kind === undefined
+    ? createMailbox(context, group, first, listed)
+    : createSharedMailbox(context, group, { address, displayName, ...(kind === 'room' && { isRoom: true }) }, within));
   if (limits !== undefined) await setLimits(context, group, { address, limits }, within);
   if (!isLocked) return mailbox;
   await applyChange(context, { group, mailbox }, { lock: { address, isLocked }, credential: { address, credential } });

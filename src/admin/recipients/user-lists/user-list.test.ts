@@ -15,7 +15,7 @@ test('people list: as spreadsheets save it: titles, any order, empty lines, quot
   const text = [
     'Staff; as of today;;',
     '',
-    ' First Name ;Surname;E-Mail;Phone;Password;Email Addresses',
+    ' First Name ;Surname;E-Mail;Staff No;Password;Email Addresses',
     'Anna;Berg; anna@example.test ;0123;"pass;word""1";"SMTP:anna@example.test;smtp:info@example.test"',
     ';;;;;',
     '"Bo\nO.";"van ""der"" Lind";mailto:Bo@example.test;;;',
@@ -41,7 +41,7 @@ test('people list: as spreadsheets save it: titles, any order, empty lines, quot
       others: [],
     },
   ]);
-  assert.deepEqual(unused, ['Phone']);
+  assert.deepEqual(unused, ['Staff No']);
   assert.equal(readUserList('sep=|\r\nEmail|Name\r\na@b.test|A, B; C').people[0]?.displayName, 'A, B; C');
   assert.equal(readUserList('Identity\ra@b.test\r').people[0]?.address, 'a@b.test');
 });
@@ -113,4 +113,17 @@ test('people list: what is wrong: told by its lines, all at once', () => {
   assert.match(told(header + 'x,\n'.repeat(50)), /: line 2 and 49 more: "x" is not a mail address\. Nothing/);
   const different = Array.from({ length: 50 }, (_, index) => `x${index},\n`);
   assert.match(told(header + different.join('')), /; and 40 more\./);
+});
+
+test('user list: phones as spreadsheets save them: read as they were typed, or left out with a note', () => {
+  const read = (cell: string) => {
+    const { people, notes } = readUserList(`Email;Phone (home);Title;Job Title;Phone\na@b.test;7;Dr;Buyer;${cell}`);
+    const { phone, ...others } = people[0]?.profile ?? {};
+    assert.deepEqual(others, { title: 'Buyer', homePhone: '7' });
+    return phone ?? notes.length;
+  };
+  for (const cell of ['+49 30 1', "'+49 30 1", '"=""+49 30 1"""', '\u202a+49\u00a030 1\u202c', '"+49\r\n30 1"'])
+    assert.equal(read(cell), '+49 30 1');
+  for (const cell of ['4,91701E+11', '#NAME?', '1'.repeat(129), 'System.String[]']) assert.equal(read(cell), 1);
+  assert.equal(read(''), 0);
 });

@@ -4,6 +4,7 @@
  */
 import { canonicalAddress, canonicalDomain } from '../../../mail/address.ts';
 import { columnHolds, type FieldSource } from '../../../mail/passwords/password-field.ts';
+import type { ProfileTexts } from '../../../mail/profile.ts';
 import { adminLimits } from '../../limits.ts';
 import { quoted } from '../../objects.ts';
 import { lineOfText, mailAddress } from '../../parameters/schemas.ts';
@@ -11,9 +12,11 @@ import { plainAddress } from '../../parameters/text-forms.ts';
 import { columnName, groupByReason, readTable, refuseList, type TableRow, type TitledCell } from './csv-table.ts';
 import { addressesIn } from './listed-addresses.ts';
 import { type ListedPassword, listedPassword } from './listed-password.ts';
+import { PROFILE_COLUMNS, profileIn } from './listed-profile.ts';
 import { type ListedLimits, limitsIn } from './listed-quota.ts';
+import { type ListedRecipient, RECIPIENT_COLUMNS, recipientIn, relations, TRUE } from './listed-recipient.ts';
 
-export interface ListedUser extends ListedPassword {
+export interface ListedUser extends ListedPassword, ListedRecipient {
   readonly line: number;
   readonly address: string;
   readonly displayName: string;
@@ -21,6 +24,7 @@ export interface ListedUser extends ListedPassword {
   readonly storageGroup: string | undefined;
   /** If absent, the storage group's defaults apply. */
   readonly limits?: ListedLimits;
+  readonly profile?: ProfileTexts;
 }
 
 export interface UserList {
@@ -97,6 +101,8 @@ const COLUMNS = {
   warning: ['issuewarningquota', 'mdbstoragequota'],
   usesDefaults: ['usedatabasequotadefaults', 'mdbusedefaults'],
   storageGroup: ['storagegroup'],
+  ...PROFILE_COLUMNS,
+  ...RECIPIENT_COLUMNS,
 } as const;
 
 type Row = TableRow<keyof typeof COLUMNS>;
@@ -111,7 +117,10 @@ const passwords = lineOfText(adminLimits.passwordCharacters);
 
 /** `defaultScheme` applies to passwords that name no scheme. Problem('ListInvalid') */
 export function readUserList(text: string, acceptedDomains: readonly string[] = [], defaultScheme?: string): UserList {
-  const { rows, unused, titles } = readTable(text, COLUMNS, 'EmailAddress;DisplayName;Password', ['others']);
+  const { rows, unused, titles } = readTable(text, COLUMNS, 'EmailAddress;DisplayName;Password', [
+    'others',
+    ...relations,
+  ]);
   const isOfDirectory = /^"?#TYPE /.test(text) || titles.some((title) => DIRECTORY_COLUMNS.has(columnName(title)));
   const endsWithAddresses = (COLUMNS.others as readonly string[]).includes(columnName(titles.at(-1) ?? ''));
   const accepted = new Set(acceptedDomains.map(canonicalDomain));
@@ -127,9 +136,15 @@ export function readUserList(text: string, acceptedDomains: readonly string[] = 
       note('left out: a guest, or an account without a mail address');
       return [];
     }
-    const { limits, fault: quotaFault } = limitsOf(row, note);
-    const password = passwordOf(row, address, { holds, defaultScheme }, note);
-    const person = { line: row.line, address, others, ...detailsOf(row), ...password, ...(limits && { limits }) };
+    const recipient = recipientIn(row, note);
+    if (recipient === undefined) return [];
+    const { kind } = recipient;
+    const { limits, fault: quotaFault } = kind === 'group' ? {} : limitsOf(row, note);
+    const profile = kind === 'group' ? undefined : profileIn(row, note);
+    if (kind && row.cell('password') + row.cell('hash') !== '') note('the password is not used: only users have one');
+    const password = kind ? { password: undefined } : passwordOf(row, address, { holds, defaultScheme }, note);
+    const optional = { ...recipient, ...password, ...(limits && { limits }), ...(profile && { profile }) };
+    const person = { line: row.line, address, others, ...detailsOf(row), ...optional };
     const fault = faultOf(person) ?? (goesOn ? undefined : row.fault) ?? quotaFault;
     if (fault !== undefined) faults.push(`line ${row.line}: ${fault}`);
     return person;
@@ -196,7 +211,7 @@ function detailsOf({ cell }: Row): Pick<ListedUser, 'displayName' | 'storageGrou
 
 function limitsOf({ cell, every }: Row, note: Note): ReturnType<typeof limitsIn> {
   // Exchange lists a mailbox's own quotas also where they do not count.
-  if (/^(true|wahr)$/i.test(cell('usesDefaults'))) return {};
+  if (TRUE.test(cell('usesDefaults'))) return {};
   return limitsIn({ storageBytes: every('storage')[0], warningBytes: every('warning')[0] }, note);
 }
 

@@ -53,7 +53,10 @@ export const importUsers = (storageGroups: readonly string[]): Task => ({
   intro: 'The whole file is checked first. Existing users are kept, and password hashes keep working.',
   command: 'New-Mailbox',
   fields: [
-    { name: 'FromCsv', help: 'Columns: EmailAddress, DisplayName, Password or PasswordHash, OtherAddresses, Quota.' },
+    {
+      name: 'FromCsv',
+      help: 'Columns: EmailAddress, DisplayName, Password or PasswordHash, OtherAddresses, Quota, Title, Department, Phone. Type makes a Shared mailbox, a Room or a Group, with Members, FullAccess and SendAs.',
+    },
     {
       name: 'FromPasswdFile',
       label: 'Or a Dovecot passwd-file',
