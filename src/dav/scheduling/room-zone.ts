@@ -26,7 +26,7 @@ export async function roomZone(context: MailboxContext, calendar: OpenCollection
   }
   const zones = [...names, requestedTzid]
     .flatMap((name) => ianaNameOf(name) ?? [])
-    .filter((name) => !/UTC$/.test(name));
+    .filter((name) => !name.endsWith('UTC'));
   const groups = [...Map.groupBy(zones.reverse(), (name) => name).values()];
   return groups.sort((one, other) => other.length - one.length)[0]?.[0];
 }
