@@ -237,7 +237,7 @@ test('hosting: commands and parameters that are not declared for domains: refuse
 
 /** They are stored or read as they are, and name nobody. */
 const FREE_TEXT =
-  /^(DisplayName|Subject|\w+Message|\w*Password|Script|TargetFolder|Name|\w+Quota|\w+Time|MessageLimit)$/;
+  /^(DisplayName|Title|Department|Company|Office|\w*Phone|Fax|PictureData|Subject|\w+Message|\w*Password|Script|TargetFolder|Name|\w+Quota|\w+Time|MessageLimit)$/;
 
 test('hosting: a name of the other domain in any parameter: the answer is that for a name that nobody has', async () => {
   const twins = [
