@@ -37,7 +37,7 @@ export const selfServiceSettings = {
   confirmsPassword: {
     name: 'RequirePasswordConfirmation',
     kind: 'truth',
-    byDefault: false,
+    byDefault: true,
     description: 'true: users enter their password again to add an app password or a passkey, or to forward mail.',
   },
 } as const satisfies Settings;

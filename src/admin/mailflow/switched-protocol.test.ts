@@ -77,7 +77,7 @@ test('self-service settings: the link for passwords is one of the web, or none',
     DavEnabled: false,
     UsePort443: false,
     ChangePasswordUrl: 'https://id.example.test/password?next=1',
-    RequirePasswordConfirmation: false,
+    RequirePasswordConfirmation: true,
   });
   await set('none');
   assert.equal((await shown())?.['ChangePasswordUrl'], null);
@@ -94,7 +94,7 @@ test('self-service settings: JMAP: stays off until it is turned on', async () =>
 
 test('self-service settings: password confirmation: is stored and shown', async () => {
   const cluster = new FakeCluster();
-  const set = () => run(cluster, 'Set-SelfServiceSettings', { RequirePasswordConfirmation: true });
+  const set = () => run(cluster, 'Set-SelfServiceSettings', { RequirePasswordConfirmation: false });
   await set();
-  assert.equal((await run(cluster, 'Get-SelfServiceSettings')).rows[0]?.['RequirePasswordConfirmation'], true);
+  assert.equal((await run(cluster, 'Get-SelfServiceSettings')).rows[0]?.['RequirePasswordConfirmation'], false);
 });

@@ -17,7 +17,7 @@ export interface ProviderUser {
   /** The organisation does not manage this account, so its address proves nothing, and only a link counts. */
   readonly isPrivate: boolean;
   /** When the provider has last authenticated the user, if it says so. */
-  readonly authenticatedMs: number | undefined;
+  readonly authenticatedMs: number;
 }
 
 export type LinkRefusal = 'unknown' | 'closed' | 'former' | 'taken' | 'revoked' | 'outside' | 'private';

@@ -37,7 +37,7 @@ export interface SessionOrigin {
   /** The login has proved two factors by itself. */
   readonly isVerified: boolean;
   readonly remoteAddress: string;
-  /** When the provider has last authenticated the user, if it says so. */
+  /** When the provider has last authenticated the user, or else the time of this login. */
   readonly authenticatedMs?: number | undefined;
 }
 
@@ -45,8 +45,8 @@ export type NextStep = ResponseOf<typeof signInMethods.begin>;
 
 export interface StoredSession extends NonNullable<FoundAccount['session']> {
   readonly account: FoundAccount;
-  /** When the user has proved who she is. A provider may have done that long before, and need not say when. */
-  readonly authenticatedMs: number | undefined;
+  /** When the user has proved who she is. The time of the login here, unless a provider has named another. */
+  readonly authenticatedMs: number;
   /** The name by which a directory has accepted the user's password. */
   readonly directoryName: string | undefined;
   /** Sends a request in the name of this session. */
@@ -128,7 +128,7 @@ export class WebSessions {
     const watched = { ...held, webSession: hash, isSingleFactor: session.stage === 'single' };
     const watch: StoredSession['watch'] = (protocol, end) =>
       this.#watch({ ...watched, protocol }, session.remainingMs, end);
-    const authenticatedMs = session.method === 'provider' ? authenticatedMsOf(token) : session.createdMs;
+    const authenticatedMs = authenticatedMsOf(token) ?? session.createdMs;
     return { ...session, account, authenticatedMs, directoryName: login?.user, call, watch };
   }
 

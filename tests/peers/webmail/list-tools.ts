@@ -168,7 +168,7 @@ async function forwardByRule({ page, user, other, check }: Device, demo: Demo): 
 async function showBanners({ page, other, check }: Device): Promise<void> {
   const texts = { subject: '', internal: 'Away.', external: '', answersOthers: true };
   await callAction(page, 'set-absence', { ...texts, isOn: true, fromMs: null, untilMs: Date.now() + 86_400_000 });
-  await callAction(page, 'set-forwarding', { isOn: true, to: [other], keepsCopy: true });
+  await callAction(page, 'set-forwarding', { isOn: true, to: [other], keepsCopy: true, password: 'demo' });
   await page.reload();
   const banners = page.locator('.banners > div');
   await banners.getByText(`forwarded to ${other}`).waitFor();

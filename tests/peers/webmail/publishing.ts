@@ -5,6 +5,7 @@ import { chooseCommand, post } from '../../support/webmail/collections.ts';
 import { checkView, logIn, USER, type Walk } from '../../support/webmail/walk.ts';
 
 export const walk: Walk = async (page, demo) => {
+  await demo.cmdlet('Set-SelfServiceSettings', { RequirePasswordConfirmation: false });
   await logIn(page, demo, USER, '#calendar');
   await post(page, '/transfer/import?kind=calendar&name=default', eventText('published', 'SUMMARY:Open day'));
   const section = page.getByRole('region', { name: 'Publish as a link' });

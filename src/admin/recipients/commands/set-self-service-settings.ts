@@ -23,8 +23,8 @@ export const setSelfServiceSettings = declareCommand({
       what: 'Sends LDAP users there to change their password.',
     },
     {
-      line: 'Set-SelfServiceSettings -RequirePasswordConfirmation:true',
-      what: 'Asks users for their password before they add a credential or forward mail.',
+      line: 'Set-SelfServiceSettings -RequirePasswordConfirmation:false',
+      what: 'Lets an open session add a credential or forward mail without the password.',
     },
   ],
   handler: (context, parameters) => changeSwitched(context, 'selfService', parameters),

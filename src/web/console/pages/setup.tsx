@@ -145,19 +145,11 @@ function useSafetySteps({ groups, servers }: ClusterOverview, useRows: UseRows):
       Test
     </FormLink>
   );
-  const page = useRows('Get-SelfServiceSettings')?.[0];
-  const isConfirmed = page && (page['Enabled'] !== true || page['RequirePasswordConfirmation'] === true);
-  const confirm = (
-    <FormLink command="Set-SelfServiceSettings" typed={{ RequirePasswordConfirmation: 'true' }}>
-      Turn on
-    </FormLink>
-  );
   const alerts = useRows('Get-AlertSettings')?.[0];
   const hasAlerts =
     alerts && ['Mail', 'Webhook', 'Command', 'FileSettings'].some((name) => textOf(alerts[name]) !== '');
   return [
     ['Create an administrator login', hasAny(useRows('Get-ExchangeAdministrator')), start(newAdministrator())],
-    ['Require password confirmation on the self-service page', isConfirmed, confirm],
     ['Add a second machine with a copy of the mail', isRedundant, null],
     ['Test a failover', isTested, test],
     ['Enable the archive, or take a backup', hasArchive || (copies && unsaved === undefined), open('backup')],

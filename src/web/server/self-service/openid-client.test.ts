@@ -172,10 +172,13 @@ test('OpenID Connect: a user without a password: confirms by a login that is rec
   await assert.rejects(confirm(session), /RecentLoginNeeded.*log out there too/);
   await assert.rejects(confirm(`${session.slice(0, -5)}zzzzw`), /^AssertionError.*401/);
 
-  // Whoever has the keyboard can remove max_age, and the provider then need not tell the time.
+  // Without max_age the provider sends no auth_time, and the time of the login here counts.
   aheadMs = 0;
   const { url, secret } = await ask('', 'start-provider', { isFresh: true });
   assert.match(url, /&max_age=60&prompt=login/);
   const query = await visitProvider(url.replace('&max_age=60&prompt=login', ''), 'cy');
-  await assert.rejects(confirm((await ask('', 'finish-provider', { query, secret })).session), /sends no auth_time/);
+  const { session: untimed } = await ask('', 'finish-provider', { query, secret });
+  await confirm(untimed);
+  aheadMs = 11 * 60_000;
+  await assert.rejects(confirm(untimed), /RecentLoginNeeded/);
 });

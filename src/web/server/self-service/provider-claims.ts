@@ -37,7 +37,7 @@ export function userOf(provider: OpenIdProvider, claims: Claims, nowMs: number):
   // Anyone who once got mail at an address can keep a Google account for it. Only managed accounts have `hd`.
   const isPrivate =
     typeof hostedDomain === 'string' ? !domains.includes(canonicalDomain(hostedDomain)) : isGoogle(provider);
-  const authenticatedMs = typeof seconds === 'number' && seconds > 0 ? Math.min(seconds * 1_000, nowMs) : undefined;
+  const authenticatedMs = typeof seconds === 'number' && seconds > 0 ? Math.min(seconds * 1_000, nowMs) : nowMs;
   return { issuer, subject, address, isPrivate, authenticatedMs };
 }
 

@@ -174,12 +174,8 @@ export class UserLogins {
   /** Proves that the user at the keyboard owns the session. Problem('PasswordNeeded' | 'PasswordRefused') */
   async confirm(person: SessionUser, password: string | undefined, place: BrowserPlace): Promise<void> {
     if (person.stored.account.isProviderOnly) {
-      const { authenticatedMs } = person.stored;
-      if (this.#options.clock.wallMs() - (authenticatedMs ?? -Infinity) < limits.recentLoginMs) return;
-      const next =
-        authenticatedMs === undefined
-          ? 'If that does not help, tell your administrator that the identity provider sends no auth_time'
-          : 'If the identity provider does not ask who you are, log out there too';
+      if (this.#options.clock.wallMs() - person.stored.authenticatedMs < limits.recentLoginMs) return;
+      const next = 'If the identity provider does not ask who you are, log out there too';
       const state = `it needs a recent login. Log out and in again. ${next}.`;
       throw new Problem('RecentLoginNeeded', `Cannot make this change: ${state}`);
     }
