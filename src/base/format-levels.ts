@@ -53,4 +53,7 @@ export const neededLevel = {
   // Phones, titles and photos in the [global address list](docs/guide/staff-directory.md). Below: `Set-User` and
   // `Set-UserPhoto` are refused, and the fields of a CSV file or of LDAP are not stored.
   profiles: 10,
+  // [Suspended access](docs/guide/suspended-access.md), and mail that is held after a revocation. Below: a copy of the
+  // last release keeps these marks, but ignores them while it is active.
+  suspendedAccess: 10,
 };

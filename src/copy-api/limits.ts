@@ -127,6 +127,8 @@ export const directoryLimits = {
   userCacheMs: 12 * HOUR_MS,
   /** How soon the directory is asked again whether a mailbox's address has been reassigned. */
   ownerFreshMs: 2_000,
+  /** How often a copy asks about the users who forward mail, how soon if no hub responds, and how long it waits. */
+  redirectReview: { everyMs: 30_000, retryMs: 5_000, waitMs: 2_000 },
   /** The directory users that a host caches. A user counts once for each cached group too. */
   maxCachedUsers: 50_000,
   /** The addresses of one directory user that are used. */

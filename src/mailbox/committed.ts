@@ -18,6 +18,7 @@ import type { SearchTurns } from './search/search-turns.ts';
 export type CopyStore = Pick<
   MailStore,
   | 'settled'
+  | 'background'
   | 'recipients'
   | 'data'
   | 'scripts'

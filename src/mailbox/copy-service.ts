@@ -56,6 +56,7 @@ import { settingsHandlers } from './handlers/settings-handlers.ts';
 import { signInHandlers } from './handlers/sign-in/sign-in-handlers.ts';
 import { LoginRelay } from './login-relay.ts';
 import { OutgoingWork } from './outbox/outgoing-work.ts';
+import { RedirectReview } from './redirect-review.ts';
 import { renewalHandler, returnHandler } from './returned-mail.ts';
 import { SearchTurns } from './search/search-turns.ts';
 import { submissionHandlers } from './submissions/submission-handlers.ts';
@@ -137,6 +138,7 @@ export class CopyService {
   #store: CopyStore | undefined;
   #outgoing: OutgoingWork | undefined;
   #submissions: SubmissionSender | undefined;
+  #review: RedirectReview | undefined;
   #state: CopyState;
 
   constructor(options: CopyServiceOptions) {
@@ -220,22 +222,29 @@ export class CopyService {
       !this.#services.has(client) &&
       this.#options.gate({ caller: client.channel.remoteHost, service: 'submissions', roles: ['hub'] }) === undefined;
     const channels = () => [...this.#clients].filter(mayBeHub);
-    this.#submissions?.close();
+    this.#stopSending();
     this.#submissions = new SubmissionSender({ ...this.#options, store, channels });
     store.submissions.sender = this.#submissions;
     this.#submissions.wake();
+    this.#review = new RedirectReview({ ...this.#options, store, hubs: this.#submissions });
+    store.scripts.reviewWith(this.#review);
+  }
+
+  #stopSending(): void {
+    this.#submissions?.close();
+    this.#review?.close();
   }
 
   /** Stops serving. `epoch` is the highest that this copy has seen. */
   deactivate(epoch: number): void {
     this.#store = undefined;
-    this.#submissions?.close();
+    this.#stopSending();
     this.#logins.clear();
     this.#change({ ...this.#state, active: false, epoch, lossy: false });
   }
 
   close(): void {
-    this.#submissions?.close();
+    this.#stopSending();
     for (const client of this.#clients) client.channel.close('the copy stops');
   }
 

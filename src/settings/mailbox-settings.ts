@@ -110,6 +110,24 @@ export interface Publication {
   readonly createdMs: number;
 }
 
+export const ACCESS_KINDS = ['AppPassword', 'Passkey', 'Redirect'] as const;
+/** An administrator's reset, the conversion to a shared mailbox, or an account that the directory has disabled. */
+export const SUSPENSIONS = ['reset', 'conversion', 'directory'] as const;
+export type Suspension = (typeof SUSPENSIONS)[number];
+
+/** The origin and state of an app password, a passkey, or a target of the mailbox's scripts. */
+export interface AccessMark {
+  readonly kind: (typeof ACCESS_KINDS)[number];
+  /** The device, the target's canonical address, or ANY_TARGET (store/rules/redirect-marks.ts). */
+  readonly name: string;
+  /** When it was made, or the user last confirmed it. 0 for an imported script. */
+  readonly sinceMs: number;
+  readonly isByAdministrator?: true | undefined;
+  /** The mailbox or group that had the target's address. It gets the mail, whoever has that address now. */
+  readonly guid?: string | undefined;
+  readonly suspendedBy?: Suspension | undefined;
+}
+
 /** Further rows of `mailbox_setting`, which no parameter sets. */
 export interface InternalSettings {
   /** For each domain of the mailbox's addresses: the domain's id when the mailbox was last removed. */
@@ -134,6 +152,8 @@ export interface InternalSettings {
   readonly directoryAliases: readonly string[];
   /** See store/mailbox-settings/plan-publications.ts. */
   readonly publications: readonly Publication[];
+  /** See store/recipients/accounts/suspensions.ts. */
+  readonly accessMarks: readonly AccessMark[];
   /** The GUIDs of the users and groups that may send on its behalf. */
   readonly sendOnBehalf: readonly string[];
 }

@@ -277,3 +277,10 @@ export const TEMPORARY = {
 
 /** The newest UIDs of a Sent folder that are searched for another copy of a message (messages/sent-copies.ts). */
 export const SENT_COPY_SEARCH_UIDS = 200;
+
+/** A password reset suspends what the user's sessions have made within this time. */
+export const SUSPECT_ACCESS_MS = 30 * DAY_MS;
+/** The targets of a mailbox's scripts that get a mark each. All others share one. */
+export const MAX_MARKED_TARGETS = 100;
+/** The accounts that one delivery looks up in the user directory before their scripts send it out of the firm. */
+export const MAX_CHECKED_ACCOUNTS = 20;

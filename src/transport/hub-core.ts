@@ -294,6 +294,7 @@ export class HubCore {
     for (const finder of finders()) {
       finder.onSubmission = handler && ((offer) => handler(offer, finder, finders()));
       finder.identify = (address) => this.#directory.identify(address);
+      finder.isDisabled = async (identity, addresses) => await this.#options.people?.isDisabled?.(identity, addresses);
       finder.meetingRelay = this.#directory.meetingRelay;
     }
   }

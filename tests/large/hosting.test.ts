@@ -119,6 +119,7 @@ function ownParameters(command: Command): Row {
     ...(name === 'Set-MailboxCalendarFolder' && { Identity: `${ANNA}:/Calendar`, PublishEnabled: true }),
     ...(name === 'Set-User' && { Title: 'Buyer' }),
     ...(name === 'Set-UserPhoto' && { PictureData: photoOf(1) }),
+    ...(name === 'Resume-Message' && { Sender: ANNA }),
     ...(name === 'Set-CASMailbox' && { PopEnabled: false }),
     ...(name.includes('SenderFilter') && { Mailbox: ANNA }),
     ...(name === 'Set-SenderFilterConfig' && { Block: 'spam.test' }),

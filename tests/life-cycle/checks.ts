@@ -25,7 +25,7 @@ import { FRIEND, STRANGER } from './world/names.ts';
 type Suspects = (user: Recipient, on: Recipient) => boolean;
 
 const MAX_MESSAGES = 10_000;
-const subjectsByBody = new WeakMap<StorageGroup, Map<number, string | undefined>>();
+const subjectsByBody = new WeakMap<StorageGroup, Map<string, string | undefined>>();
 
 /** `isThorough`: every user is tried on every mailbox. Otherwise only those near a grant are, which is much faster. */
 export async function checkAll(scene: Scene, isThorough: boolean): Promise<void> {
@@ -308,13 +308,14 @@ function checkMail({ label, mail, allowedMail }: Recipient, found: readonly stri
     compare('receives', `The inbox of ${label}`, found, [...mail]);
 }
 
-function subjectsIn(store: StorageGroup, address: string): readonly string[] {
-  const known = subjectsByBody.get(store) ?? new Map<number, string | undefined>();
+export function subjectsIn(store: StorageGroup, address: string, read = subjectOf): readonly string[] {
+  const known = subjectsByBody.get(store) ?? new Map<string, string | undefined>();
   subjectsByBody.set(store, known);
   const inbox = store.folderByName(store.mailboxByAddress(address)?.id ?? 0, 'INBOX');
   return store.messages(inbox?.id ?? 0, 1, MAX_UID, MAX_MESSAGES).flatMap(({ bodyId }) => {
-    if (!known.has(bodyId)) known.set(bodyId, subjectOf(store.body(bodyId)));
-    return known.get(bodyId) ?? [];
+    const key = `${read.name} ${bodyId}`;
+    if (!known.has(key)) known.set(key, read(store.body(bodyId)));
+    return known.get(key) ?? [];
   });
 }
 

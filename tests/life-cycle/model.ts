@@ -29,7 +29,13 @@ export class Recipient {
   displayName = '';
   /** What opens it while it is live and not locked. */
   password: string | undefined;
+  /** Defined while the LDAP directory has its password. */
+  directoryState: 'enabled' | 'disabled' | undefined;
+  /** The valid ones. */
   appPasswords: readonly string[] = [];
+  /** The names of those that its user has made, by password. One that is not valid is suspended. */
+  readonly ownAppPasswords = new Map<string, string>();
+  ownForwarding: OwnForwarding | undefined;
   /** Defined while it has a second factor: the unused recovery codes. */
   recoveryCodes: string[] | undefined;
   /** The tokens of its open web sessions. */
@@ -94,6 +100,7 @@ export class Recipient {
   /** Undefined: no mail client can log in as it now. */
   get workingPassword(): string | undefined {
     if (!this.isLive || this.lockedBy !== undefined || this.password === undefined) return undefined;
+    if (this.directoryState === 'disabled') return undefined;
     return this.recoveryCodes === undefined ? this.password : this.appPasswords[0];
   }
 
@@ -129,9 +136,35 @@ export class Recipient {
 
   setPassword(password: string): void {
     this.password = password;
-    this.webSessions.clear();
+    this.directoryState = undefined;
     this.everPasswords.add(password);
+    this.reset();
   }
+
+  /** No sequence lasts 30 days, so all that the user has made is recent. */
+  reset(): void {
+    this.webSessions.clear();
+    this.appPasswords = this.appPasswords.filter((each) => !this.ownAppPasswords.has(each));
+    this.suspendForwarding();
+  }
+
+  suspendForwarding(): void {
+    if (this.ownForwarding && this.leavesFirm(this.ownForwarding)) this.ownForwarding.isSuspended = true;
+  }
+
+  /** Each domain is another customer's. */
+  leavesFirm({ address }: OwnForwarding): boolean {
+    return domainOf(address) !== this.domain;
+  }
+}
+
+/** A redirect that a user has set in a session of her own. */
+export interface OwnForwarding {
+  readonly to: Recipient;
+  /** As she has entered it. */
+  readonly address: string;
+  readonly keepsCopy: boolean;
+  isSuspended: boolean;
 }
 
 /** Mail that was accepted for a GUID, and has not reached it yet. */
@@ -146,6 +179,8 @@ export interface Submission {
   readonly submitter: Recipient;
   /** The owner of the envelope sender, who gets the bounce. */
   readonly sender: Recipient;
+  /** It was waiting at a revocation, and has not been released. */
+  isRevoked?: boolean;
 }
 
 export interface BackedUpMailbox {
@@ -169,6 +204,8 @@ export class Model {
   /** Incoming mail that was accepted although no mailbox is sure to get it. It must arrive or bounce. */
   readonly unclaimed: string[] = [];
   submissions: Submission[] = [];
+  /** The hub cannot reach the LDAP directory. Logins go on, as from a front end's cache. */
+  isDirectoryAway = false;
   quarantineMailbox: Recipient | undefined;
   /** `address`: the one that it was sent to. */
   readonly quarantined: (WaitingMail & { readonly address: string })[] = [];
@@ -195,8 +232,9 @@ export class Model {
   get referenced(): readonly Recipient[] {
     return [
       ...this.recipients.flatMap(
-        ({ targets, delegates, senders, representatives, readers, sharees, acceptedSenders }) => [
+        ({ targets, ownForwarding, delegates, senders, representatives, readers, sharees, acceptedSenders }) => [
           ...targets,
+          ...(ownForwarding ? [ownForwarding.to] : []),
           ...representatives,
           ...delegates,
           ...senders,

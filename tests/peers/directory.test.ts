@@ -187,8 +187,14 @@ test('directory: without a password, for app passwords: people are found until t
   const isFound = async (user: string) => (await people.findEnabled(login(user))) !== undefined;
   await server.change(`${dn}\nchangetype: add\n${values}\nshadowExpire: 99999\n`);
   assert.deepEqual([await isFound('leaver'), await isFound('lee'), await isFound('sales')], [true, true, false]);
+  const { identity = '' } = (await people.ownerOf('lee@example.test')) ?? {};
+  const isDisabled = () => people.isDisabled(identity, ['anna@example.test', 'lee@example.test']);
+  assert.equal(await isDisabled(), false);
   await server.change(`${dn}\nchangetype: modify\nreplace: shadowExpire\nshadowExpire: 1\n`);
-  assert.equal(await isFound('leaver'), false);
+  assert.deepEqual([await isFound('leaver'), await isDisabled()], [false, true]);
   await server.change(`${dn}\nchangetype: delete\n`);
-  assert.equal(await isFound('leaver'), false);
+  assert.deepEqual([await isFound('leaver'), await isDisabled()], [false, true]);
+  await assert.rejects(peopleBy({ baseDn: `ou=missing,${BASE_DN}` }).isDisabled(identity, []), {
+    code: 'DirectoryAway',
+  });
 });

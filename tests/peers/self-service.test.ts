@@ -34,6 +34,7 @@ let page: Page;
 before(async () => {
   if (skip) return;
   demo = await Demo.start({ users: 3, frontEnds: 'all' });
+  await demo.cmdlet('Set-SelfServiceSettings', { RequirePasswordConfirmation: false });
   browser = await openBrowser();
   page = await browser.newPage({ ignoreHTTPSErrors: true, timezoneId: 'Asia/Kolkata', viewport: DESKTOP });
   page.setDefaultTimeout(HANG_LIMIT_MS);
@@ -190,7 +191,7 @@ story('an app password opens IMAP until it is revoked, and shows among the login
   assert.equal((await download).suggestedFilename(), 'mail.mobileconfig');
 });
 
-story('a new password and a passkey both log in, and typing survives the end of a session', async () => {
+story('a reset suspends a passkey until it is confirmed, and typing survives the end of a session', async () => {
   const tools = await page.context().newCDPSession(page);
   await tools.send('WebAuthn.enable');
   const abilities = { hasResidentKey: true, hasUserVerification: true, isUserVerified: true };
@@ -214,8 +215,20 @@ story('a new password and a passkey both log in, and typing survives the end of 
   await demo.cmdlet('Set-Mailbox', { Identity: ANNA, Password: NEW_PASSWORD });
   await sees('Your session has ended. Log in again');
   await press('Log in with a passkey');
+  await sees('this passkey is not accepted');
+  await logIn(ANNA, NEW_PASSWORD);
   await page.getByRole('heading', { name: 'Automatic replies' }).waitFor();
   assert.equal(await field('Message').inputValue(), 'Half a sentence');
+
+  await field('Passkey “Laptop”').check();
+  await look('These have no effect until you confirm them');
+  await press('Confirm selected');
+  await sees('What you have confirmed works again');
+  await press('Log out');
+  await press('Log in with a passkey');
+  await field('Email address').waitFor({ state: 'detached' });
+  await page.goto(`https://localhost:${demo.description.ports.selfService}/#overview`);
+  await sees('1 active');
 });
 
 story('with password confirmation, each form that gives access asks for the password', async () => {

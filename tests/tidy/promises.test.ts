@@ -318,6 +318,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['A message is filed once', 'tests/scenarios/outgoing.test.ts', 'rules: the nodes in a storm:'],
   ['A script that fails', RULES, 'rules: a script fails:'],
   ['Users who redirect', RULES, 'rules: people who redirect to each other'],
+  ['A [suspended]', 'tests/scenarios/suspended-access.test.ts', "reset: old, internal and administrators' access"],
   ['Changing the mode', MODES, 'guarantee: Changing the mode:'],
   ['These hold once', ARCHIVE, 'guarantee: The archive is at most 10 seconds behind:'],
   ['The archive is at most', ARCHIVE, 'guarantee: The archive is at most 10 seconds behind:'],

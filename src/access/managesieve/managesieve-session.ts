@@ -45,6 +45,7 @@ class ManageSieveInterpreter implements CommandInterpreter<SieveCommand> {
 
   constructor(account: Account) {
     this.#account = account;
+    account.tieScriptsToLogin();
   }
 
   state(): object {

@@ -207,6 +207,7 @@ const sharedRules: readonly Rule[] = [
 const shareRules: readonly Rule[] = [
   ...[
     davMethods.home,
+    davMethods.changePersonal,
     davMethods.publication,
     davMethods.publish,
     davMethods.announceRemoval,
@@ -351,6 +352,8 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   withDomains(searchMethods.remove),
   withDomains(reviewMethods.grants),
   withDomains(reviewMethods.revoke),
+  withDomains(reviewMethods.suspend),
+  withDomains(reviewMethods.resume),
   withDomains(reviewMethods.externalForwardings),
   withDomains(reviewMethods.redirectTargets),
   withDomains(recipients.createGroup),
@@ -362,6 +365,8 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   rule(messages, async (request, ask, view) => ask(messages, { ...request, ...(await ownMail(view)) })),
   // Get-Message asks about the GUIDs in the response above, and the response names no address.
   rule(senderMethods.states, (request, ask) => ask(senderMethods.states, request)),
+  // The command has found this GUID in the caller's domains.
+  rule(outgoingMethods.holdRevoked, (request, ask) => ask(outgoingMethods.holdRevoked, request)),
   rule(change, async (request, ask, view) => ask(change, { ...request, ...(await ownMail(view)) })),
   rule(changeBySender, async (request, ask, view) => ask(changeBySender, { ...request, ...(await ownMail(view)) })),
   rule(placementMethods.claimPlaces, (wishes, ask, view) => {

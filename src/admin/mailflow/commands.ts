@@ -14,6 +14,7 @@ export { newSendConnector } from './commands/new-send-connector.ts';
 export { removeDkimKey } from './commands/remove-dkim-key.ts';
 export { removeMessage } from './commands/remove-message.ts';
 export { removeSendConnector } from './commands/remove-send-connector.ts';
+export { resumeMessage } from './commands/resume-message.ts';
 export { resumeQueue } from './commands/resume-queue.ts';
 export { retryQueue } from './commands/retry-queue.ts';
 export { setDkimKey } from './commands/set-dkim-key.ts';

@@ -5,6 +5,7 @@ import type { Method, ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { outgoingMethods } from '../../copy-api/mailflow/outgoing-methods.ts';
 import { type HoldReason, senderMethods } from '../../copy-api/mailflow/sender-methods.ts';
+import type { Identified } from '../../mail/transit/recipient-reference.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach, listEach } from '../each-storage-group.ts';
@@ -49,6 +50,23 @@ export interface MessageSelection {
   readonly from?: string;
 }
 
+interface GivenSelection {
+  readonly Identity?: string | undefined;
+  readonly Sender?: string | undefined;
+}
+
+/** Problem('ParameterInvalid') */
+export function selectionOf(verb: string, { Identity: messageId, Sender: from }: GivenSelection): MessageSelection {
+  if ((messageId ?? from) === undefined)
+    throw new Problem('ParameterInvalid', `Cannot ${verb} messages: none is selected. Give -Identity or -Sender.`);
+  return { domain: null, messageId: messageId ?? null, ...(from !== undefined && { from }) };
+}
+
+export function describeSelection(verb: string, given: GivenSelection): string {
+  const { messageId, from } = selectionOf(verb, given);
+  return messageId === null ? `all queued messages from ${from}` : `message ${messageId}`;
+}
+
 /** Sorted oldest first. */
 export async function listMessages(
   context: AdminContext,
@@ -77,7 +95,7 @@ export async function placeOfMessage(context: AdminContext, messageId: string): 
 export async function changeMessages(
   context: AdminContext,
   selection: MessageSelection,
-  action: 'retry' | 'remove' | 'return',
+  action: 'retry' | 'remove' | 'return' | 'resume',
 ): Promise<number> {
   const method = selection.from === undefined ? outgoingMethods.change : outgoingMethods.changeBySender;
   const ask = asking(context, method, { ...selection, action });
@@ -91,6 +109,21 @@ export async function changeMessages(
   if (domain !== null)
     throw new Problem('QueueNotFound', `Cannot find queue ${quoted(domain)}: no mail is queued for it. See Get-Queue.`);
   return 0;
+}
+
+/** Holds the queued mail of an account in every storage group, and warns of it. */
+export async function holdRevokedMail(context: AdminContext, { guid, address }: Identified): Promise<void> {
+  const ask = asking(context, outgoingMethods.holdRevoked, { guid });
+  const { answers, silent } = await askEach(storageGroupsOf(await context.register()), ask);
+  const count = answers.reduce((sum, each) => sum + each, 0);
+  if (count > 0)
+    context.reportProgress(
+      `Warning: the queued messages of ${address} (${count}) stay held, also after an unlock. Get-Message lists them. Delete them with Remove-Message, or release them with Resume-Message`,
+    );
+  for (const { group, problem } of silent)
+    context.reportProgress(
+      `Warning: mail that ${address} has queued in ${group.identity} is held only by a lock. Run this command again before you unlock the account. ${problem.message}`,
+    );
 }
 
 export async function holdQueue(context: AdminContext, domain: string, isHeld: boolean): Promise<void> {
@@ -111,6 +144,8 @@ export const holdTexts: Readonly<Record<HoldReason, string>> = {
   purged: 'The account that sent it was deleted permanently.',
   unavailable: 'The storage group of the account that sent it does not respond.',
 };
+
+const REVOKED = 'It was queued when the access to its account was revoked. Resume-Message releases it.';
 
 /** Adds the holds that the storage group with the message cannot know, because the account is in another one. */
 async function withHolds(context: AdminContext, messages: readonly Message[]): Promise<readonly Message[]> {
@@ -171,6 +206,7 @@ export function messageRow({ id, sender, recipients, sizeBytes, acceptedMs, hold
   const tried = waiting.filter(({ attempts }) => attempts > 0);
   const nextMs = tried.length === 0 ? null : Math.min(...tried.map(({ nextAttemptMs }) => nextAttemptMs));
   const lastReply = waiting.find((recipient) => recipient.lastReply !== '')?.lastReply;
+  const holds = [hold && holdTexts[hold], waiting.some(({ isRevoked }) => isRevoked) && REVOKED].filter(Boolean);
   return {
     Identity: id,
     FromAddress: sender,
@@ -179,6 +215,6 @@ export function messageRow({ id, sender, recipients, sizeBytes, acceptedMs, hold
     DateReceived: isoTime(acceptedMs),
     NextRetryTime: isoTime(nextMs),
     LastError: lastReply ?? null,
-    HoldReason: hold === undefined ? null : holdTexts[hold],
+    HoldReason: holds.join(' ') || null,
   };
 }

@@ -22,6 +22,8 @@ export function hostingWorld() {
   cluster.answerCopy = async (group, method, body) => {
     // The stores have no calendar service.
     if (method === davMethods.announceRemoval.name) return { meetings: 0 };
+    if (method === davMethods.home.name)
+      return { principal: { guid: '', address: '', displayName: '' }, collections: [] };
     const handler = present(handlers[group === GROUP ? 'first' : 'second'][method], `A handler of ${method}`);
     return JSON.parse(String(await handler(encodeBody(body), 'node1')) || '{}');
   };

@@ -3,8 +3,10 @@
  * them, and so may a front end for a logged-in user.
  */
 import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
 import { defineMethod } from '../../base/wire/method.ts';
 import { mailAddress as address, count, text } from '../../base/wire/schemas.ts';
+import { ACCESS_KINDS } from '../../settings/mailbox-settings.ts';
 import { byCommands, mailboxGuid } from '../copy-protocol.ts';
 import { directoryLimits as limits } from '../limits.ts';
 
@@ -15,6 +17,8 @@ const appPassword = { name: v.string(), createdMs: count };
 const keyText = text(1_400);
 const passkey = { id: keyText, name, site: text(255), publicKey: keyText };
 const passkeys = v.array(v.object({ ...passkey, createdMs: count }));
+/** An app password, a passkey or a target of the user's scripts. */
+export const suspendedAccess = { kind: v.picklist(ACCESS_KINDS), name: text(1_024) };
 const ofMailbox = v.strictObject({ address });
 
 export const accessMethods = {
@@ -44,6 +48,19 @@ export const accessMethods = {
   removeAppPassword: defineMethod('remove-app-password', {
     ...byCommands,
     request: v.strictObject({ address, name: v.nullable(name) }),
+  }),
+
+  /** What waits for the user's confirmation (store/recipients/accounts/suspensions.ts). */
+  suspended: defineMethod('suspended-access', {
+    ...byCommands,
+    level: neededLevel.suspendedAccess,
+    request: ofMailbox,
+    response: v.array(v.object({ ...suspendedAccess, name: v.string(), sinceMs: count })),
+  }),
+  confirm: defineMethod('confirm-access', {
+    ...byCommands,
+    level: neededLevel.suspendedAccess,
+    request: v.strictObject({ address, ...suspendedAccess }),
   }),
 
   passkeys: defineMethod('passkeys', { ...byCommands, request: ofMailbox, response: passkeys }),

@@ -46,6 +46,8 @@ export const ownerMethods = {
   passkeys: accessMethods.passkeys,
   addPasskey: accessMethods.addPasskey,
   removePasskey: accessMethods.removePasskey,
+  suspended: accessMethods.suspended,
+  confirm: accessMethods.confirm,
   simpleRules: ruleMethods.simpleRules,
   setSimpleRules: ruleMethods.setSimpleRules,
   senderLists: ruleMethods.senderLists,

@@ -3,8 +3,10 @@
  * its GUID, so they still find it after the same command has renamed it.
  */
 import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count, list, text } from '../../base/wire/schemas.ts';
+import { SUSPENSIONS } from '../../settings/mailbox-settings.ts';
 import { byCommands } from '../copy-protocol.ts';
 import { directoryLimits as limits } from '../limits.ts';
 import { domainList } from '../recipients/domain-methods.ts';
@@ -65,6 +67,8 @@ const entrySchema = v.object({
   isExternal: v.optional(v.boolean()),
   /** Why the entry has no effect at present. */
   suspendedBy: v.optional(v.picklist(['lock', 'policy', 'absence', 'publishing'])),
+  /** A stored cause, which outlasts those of `suspendedBy`. */
+  suspension: v.optional(v.picklist(SUSPENSIONS)),
   /** A script of the user that runs because the organisation's script includes it. Deactivation does not stop it. */
   includedScript: v.optional(v.string()),
   /** The identity of the rule that makes a copy. Only commands set it. */
@@ -93,6 +97,19 @@ export const reviewMethods = {
   grants: defineMethod('mailbox-grants', { ...byCommands, request: ofMailbox, response: entries }),
   /** The response lists what the request has ended. */
   revoke: defineMethod('revoke-mailbox-access', { ...byCommands, request: ofMailbox, response: entries }),
+  /** Suspends what a password reset would, and ends the user's sessions. */
+  suspend: defineMethod('suspend-mailbox-access', {
+    ...byCommands,
+    level: neededLevel.suspendedAccess,
+    request: ofMailbox,
+  }),
+  /** Ends all suspensions. The response has their names. */
+  resume: defineMethod('resume-mailbox-access', {
+    ...byCommands,
+    level: neededLevel.suspendedAccess,
+    request: ofMailbox,
+    response: v.array(v.string()),
+  }),
   /** One page of all external forwardings and redirects. `after` is 0 or the `next` of the previous page. */
   externalForwardings: defineMethod('external-forwardings', {
     ...byCommands,

@@ -44,6 +44,8 @@ export class CopyFinder implements ActiveCopySource {
   onSubmission: ((offer: SubmissionOffer) => Promise<SubmissionOutcome>) | undefined;
   /** Set by a hub: the GUID of the mailbox or group that has an address, in any storage group. */
   identify: ((address: string) => Promise<string | undefined>) | undefined;
+  /** Set by a hub, to ask the user directory for the copy. */
+  isDisabled: ((identity: string, addresses: readonly string[]) => Promise<boolean | undefined>) | undefined;
   /** Set by a hub, to pass the copy's requests about meetings on to other storage groups. */
   meetingRelay: MeetingRelay | undefined;
   readonly #options: CopyFinderOptions;
@@ -136,7 +138,7 @@ export class CopyFinder implements ActiveCopySource {
     };
     const onChange = (): void => this.#reconsider();
     const { name, request, response } = senderGroupsMethod;
-    const { isHub, offer, identify } = hubMethods;
+    const { isHub, offer, identify, isDisabled } = hubMethods;
     const relayed = Object.entries(relayMethods).map(([key, method]: [string, Method]): [string, RpcHandler] => [
       method.name,
       async (body) => {
@@ -155,6 +157,10 @@ export class CopyFinder implements ActiveCopySource {
             identify.request.decode(body).map(async (address) => (await this.identify?.(address)) ?? null),
           ),
         ),
+      [isDisabled.name]: async (body: Buffer) => {
+        const { identity, addresses } = isDisabled.request.decode(body);
+        return isDisabled.response.encode((await this.isDisabled?.(identity, addresses)) ?? null);
+      },
       [name]: async (body: Buffer) =>
         response.encode((await this.senderGroups?.(request.decode(body))) ?? { guids: [], isComplete: false }),
     };

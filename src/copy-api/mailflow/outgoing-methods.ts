@@ -1,6 +1,7 @@
 /** Requests of hubs and administrators about outgoing mail. */
 
 import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
 import { BYTES, type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count, list, text } from '../../base/wire/schemas.ts';
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
@@ -76,7 +77,7 @@ export type OutgoingWorkItem = Checked<typeof workSchema>;
 const sending = { ...byHubs, timeoutMs: 5_000 };
 const changing = {
   ...byCommands,
-  request: v.strictObject({ ...selection, action: v.picklist(['retry', 'remove', 'return']) }),
+  request: v.strictObject({ ...selection, action: v.picklist(['retry', 'remove', 'return', 'resume']) }),
   response: v.object({ changed: v.number() }),
 };
 
@@ -168,6 +169,7 @@ export const outgoingMethods = {
             attempts: v.number(),
             nextAttemptMs: v.number(),
             lastReply: v.string(),
+            isRevoked: v.optional(v.boolean()),
           }),
         ),
       }),
@@ -179,6 +181,14 @@ export const outgoingMethods = {
   changeBySender: defineMethod('change-outgoing-by-sender', {
     ...changing,
     timeoutMs: limits.changeBySenderTimeoutMs,
+  }),
+  /** Holds what this account has queued so far, until a `resume`. The response counts the messages. */
+  holdRevoked: defineMethod('hold-revoked-mail', {
+    ...byCommands,
+    level: neededLevel.suspendedAccess,
+    timeoutMs: limits.changeBySenderTimeoutMs,
+    request: v.strictObject({ guid: mailboxGuid }),
+    response: count,
   }),
   holdQueue: defineMethod('hold-queue', {
     ...byCommands,

@@ -1,5 +1,6 @@
 /** The requests by which a copy has a hub send a JMAP submission, and those about who may send as whom. */
 import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
 import { BYTES, type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count, list, text } from '../../base/wire/schemas.ts';
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
@@ -67,6 +68,14 @@ export const hubMethods = {
     timeoutMs: 2_000,
     request: list(address, deliveryLimits.maxRecipients),
     response: v.array(v.nullable(mailboxGuid)),
+  }),
+  /** Whether the user directory has disabled or removed this account. Null if it cannot tell now. */
+  isDisabled: defineMethod('is-disabled-in-directory', {
+    callers: ['mailbox'],
+    timeoutMs: 2_000,
+    level: neededLevel.suspendedAccess,
+    request: v.strictObject({ identity: v.string(), addresses: list(address, deliveryLimits.maxRecipients) }),
+    response: v.nullable(v.boolean()),
   }),
 };
 

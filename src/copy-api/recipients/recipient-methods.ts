@@ -122,7 +122,7 @@ export const recipientMethods = {
   importCredential: defineMethod('import-credential', {
     ...byCommands,
     request: v.strictObject({ guid: text(64), address, credential: text(limits.maxCredentialCharacters) }),
-    response: v.object({ isSet: v.boolean() }),
+    response: v.object({ isSet: v.boolean(), hasSuspended: v.optional(v.boolean()) }),
   }),
   renameMailbox: defineMethod('rename-mailbox', {
     ...byCommands,

@@ -11,6 +11,11 @@ export interface Subject {
   readonly name?: string;
 }
 
+/** The senders whose remote pictures load at once. Each address is the name of a property. */
+export function pictureSenders(owner: string): Subject {
+  return { owner, kind: 'pictures' };
+}
+
 export function keyOf({ owner, kind, name = '' }: Subject): string {
   return sha256(Buffer.from(`${owner} ${kind} ${name}`)).toString('hex', 0, 16);
 }

@@ -66,6 +66,11 @@ export interface UserDirectory {
   findEnabled?(names: LoginNames): Promise<DirectoryUser | undefined>;
   /** The entry that has the address now, never from a cache. Undefined if there is none. */
   ownerOf?(address: string): Promise<AddressOwner | undefined>;
+  /**
+   * Whether the account with this identity is disabled, or has none of these addresses any more. It is never cached.
+   * Undefined if the directory cannot tell now.
+   */
+  isDisabled?(identity: string, addresses: readonly string[]): Promise<boolean | undefined>;
   /** Warns the administrator that mail to `address` does not reach all its recipients. */
   tell?(address: string, fault: string): void;
 }

@@ -32,7 +32,11 @@ export function isEnabled(entry: Entry, nowMs: number): boolean {
   const has = (name: string): boolean => valuesOf(entry, name).length > 0;
   // Every Active Directory account has this attribute. Without read access to it, a disabled account goes unnoticed.
   if (has('sAMAccountName') && !has('userAccountControl')) return false;
-  return !Object.entries(endsWhen).some(([name, ends]) => valuesOf(entry, name).some((value) => ends(value, nowMs)));
+  return !hasEnded(entry, nowMs);
+}
+
+export function hasEnded(entry: Entry, nowMs: number): boolean {
+  return Object.entries(endsWhen).some(([name, ends]) => valuesOf(entry, name).some((value) => ends(value, nowMs)));
 }
 
 function isTrue(value: string): boolean {

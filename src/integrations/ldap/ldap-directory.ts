@@ -15,7 +15,7 @@ import type {
   LoginNames,
   UserDirectory,
 } from '../../directory/user-directory/user-directory.ts';
-import { isEnabled, stateAttributes } from './account-state.ts';
+import { hasEnded, isEnabled, stateAttributes } from './account-state.ts';
 import { type EntryReader, readGroup } from './group-members.ts';
 import { LdapConnection, type LdapQuery } from './ldap-connection.ts';
 import {
@@ -72,10 +72,26 @@ export class LdapDirectory implements UserDirectory {
   async findEnabled(names: LoginNames): Promise<DirectoryUser | undefined> {
     const entry = await this.#findLogin(names);
     if (entry === undefined || isGroup(entry)) return undefined;
-    const request = { base: entry.dn, scope: 'base', filter: ANYTHING, attributes: stateAttributes } as const;
-    const [state] = await this.#ask((connection) => connection.search({ ...request, maxEntries: 1 }));
+    const state = await this.#stateOf(entry);
     const person = state !== undefined && isEnabled(state, this.#clock.wallMs()) ? userOf(entry) : undefined;
     return person?.login === 'never' ? undefined : person;
+  }
+
+  async isDisabled(identity: string, addresses: readonly string[]): Promise<boolean | undefined> {
+    for (const address of addresses) {
+      const entry = await this.#findOne(address, addressFilter(address), hasAddress);
+      if (entry === undefined || isGroup(entry) || (identityOf(entry) ?? identity) !== identity) continue;
+      const state = await this.#stateOf(entry);
+      return state && hasEnded(state, this.#clock.wallMs());
+    }
+    // A directory that shows nothing at all has not removed this user.
+    await this.check();
+    return true;
+  }
+
+  async #stateOf({ dn }: Entry): Promise<Entry | undefined> {
+    const request = { base: dn, scope: 'base', filter: ANYTHING, attributes: stateAttributes, maxEntries: 1 } as const;
+    return (await this.#ask((connection) => connection.search(request)))[0];
   }
 
   async verify(names: LoginNames, password: string): Promise<DirectoryUser | 'wrong' | undefined> {

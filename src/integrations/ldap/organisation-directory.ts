@@ -108,6 +108,16 @@ export class OrganisationDirectory implements UserDirectory {
     return this.#fault === null ? this.#current?.people.ownerOf(address) : undefined;
   }
 
+  async isDisabled(identity: string, addresses: readonly string[]): Promise<boolean | undefined> {
+    if (this.#fault !== null || this.#current === undefined) return undefined;
+    try {
+      return await this.#noting(this.#current.ldap.isDisabled(identity, addresses), addresses[0]);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return undefined;
+    }
+  }
+
   tell(address: string, fault: string): void {
     this.#current?.faults.note(address, fault);
   }

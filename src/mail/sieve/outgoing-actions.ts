@@ -3,6 +3,7 @@
  * Conditions are not evaluated, so the result includes every action that some message could trigger.
  */
 import { singleAddressOf } from './check-arguments.ts';
+import { sieveLimits } from './limits.ts';
 import { parseMailto } from './mailto.ts';
 import { parseScript } from './parse.ts';
 import type { Command, Script } from './script.ts';
@@ -48,6 +49,11 @@ export function outgoingActions(sets: ScriptSets, start: keyof ScriptSets): read
 /** Returns the actions of the personal scripts that the organisation's includes. These run even if none is active. */
 export function includedActions(sets: ScriptSets): readonly OutgoingAction[] {
   return mayIncludePersonal(sets.global) ? outgoingActions(sets, 'global').filter(({ isGlobal }) => !isGlobal) : [];
+}
+
+/** Whether a change must not parse these scripts: that takes the thread of all sessions, for one short command. */
+export function isTooLarge(scripts: ScriptSet): boolean {
+  return scripts.reduce((sum, { text }) => sum + text.length, 0) > sieveLimits.scriptBytes;
 }
 
 export function mayIncludePersonal(global: ScriptSet): boolean {

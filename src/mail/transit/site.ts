@@ -1,6 +1,6 @@
 /** What a storage group knows of the addresses outside itself. */
 import { canonicalDomain } from '../address.ts';
-import type { Customers } from '../customers.ts';
+import { areSeparated, type Customers } from '../customers.ts';
 import { domainOf } from './outgoing/outgoing.ts';
 
 export interface MailSite {
@@ -15,4 +15,9 @@ export interface MailSite {
 export function isInSite(address: string, own: string, site: MailSite | undefined): boolean {
   const domain = domainOf(address);
   return domain === domainOf(own) || site?.acceptedDomains.some((each) => canonicalDomain(each) === domain) === true;
+}
+
+/** Whether that mail leaves the firm: for another site, or for another customer of this one. */
+export function leavesFirm(address: string, own: string, site: MailSite | undefined): boolean {
+  return !isInSite(address, own, site) || areSeparated(site?.customers?.() ?? {}, own, address);
 }

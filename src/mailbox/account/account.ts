@@ -112,6 +112,11 @@ export class Account {
     return this.#store.settled(this.#hasSeenOthers ? undefined : this.mailboxId);
   }
 
+  /** For a session that can change scripts. A delegate's does not end with the owner's password. */
+  tieScriptsToLogin(): void {
+    if (!this.#isDelegate) this.scripts.tieToLogin();
+  }
+
   // ── rights ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   rightsIn(folder: FolderRef): string {

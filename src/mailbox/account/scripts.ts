@@ -1,4 +1,5 @@
 /** The Sieve scripts of an account. Throws the Problems of mail/sieve/script-set.ts and of MailStore. */
+import { temporaryProblem } from '../../base/problem.ts';
 import {
   checkCapacity,
   checkScript,
@@ -10,17 +11,34 @@ import {
   withRenamed,
 } from '../../mail/sieve/script-set.ts';
 import type { MailStore } from '../../store/mail-store.ts';
+import { passwordTag } from '../../store/sign-in/sign-in-rows.ts';
 import type { TimeSlice } from './time-slice.ts';
 
+type Store = Pick<MailStore, 'scripts' | 'recipients' | 'mailboxById'>;
+
 export class AccountScripts {
-  readonly #store: Pick<MailStore, 'scripts'>;
+  readonly #store: Store;
   readonly #mailboxId: number;
   readonly #slice: TimeSlice;
+  #login: string | undefined;
 
-  constructor(store: Pick<MailStore, 'scripts'>, mailboxId: number, slice: TimeSlice) {
+  constructor(store: Store, mailboxId: number, slice: TimeSlice) {
     this.#slice = slice;
     this.#store = store;
     this.#mailboxId = mailboxId;
+  }
+
+  /**
+   * From now on, changes fail once the password or the lock has changed. A front end needs seconds to close the session
+   * then, in which an intruder could set a redirect that the reset has not suspended.
+   */
+  tieToLogin(): void {
+    this.#login = this.#currentLogin();
+  }
+
+  #currentLogin(): string {
+    const credential = this.#store.mailboxById(this.#mailboxId)?.credential ?? null;
+    return `${this.#store.recipients.account(this.#mailboxId).generation} ${passwordTag(credential)}`;
   }
 
   /** Sorted by name. */
@@ -61,6 +79,10 @@ export class AccountScripts {
 
   /** Writes the change as one record. */
   change(next: (scripts: ScriptSet) => ScriptSet): Promise<void> {
-    return this.#store.scripts.change(this.#mailboxId, next, 'managesieve');
+    const checked = (scripts: ScriptSet): ScriptSet => {
+      if (this.#login === undefined || this.#login === this.#currentLogin()) return next(scripts);
+      throw temporaryProblem('Unauthorized', 'Cannot change the scripts: the account has changed. Log in again.');
+    };
+    return this.#store.scripts.change(this.#mailboxId, checked, 'managesieve');
   }
 }

@@ -25,6 +25,14 @@ export const accessHandlers: readonly CopyHandler[] = [
   committed(accessMethods.removeAppPassword, (store, { address, name }) =>
     store.recipients.access.removeAppPassword(mailboxAt(store, address).id, name),
   ),
+  committed(accessMethods.suspended, (store, { address }) =>
+    store.recipients.suspensions
+      .of(mailboxAt(store, address).id)
+      .map(({ kind, name, sinceMs }) => ({ kind, name, sinceMs })),
+  ),
+  committed(accessMethods.confirm, async (store, { address, ...wanted }, { source }) => {
+    await store.recipients.suspensions.confirm(mailboxAt(store, address).id, source, wanted);
+  }),
   committed(accessMethods.passkeys, (store, { address }) =>
     store.recipients.access.passkeys(mailboxAt(store, address).id),
   ),
@@ -32,7 +40,7 @@ export const accessHandlers: readonly CopyHandler[] = [
     const mailbox = recipients.withGuid(guid);
     return mailbox === undefined
       ? null
-      : { address: mailbox.address, passkeys: recipients.access.passkeys(mailbox.id) };
+      : { address: mailbox.address, passkeys: recipients.access.validPasskeys(mailbox.id) };
   }),
   committed(accessMethods.addPasskey, (store, { address, ...passkey }, { source }) =>
     store.recipients.access.addPasskey(mailboxAt(store, address).id, passkey, source),

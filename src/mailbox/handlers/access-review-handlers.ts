@@ -42,6 +42,13 @@ export const reviewHandlers: readonly CopyHandler[] = [
     await store.data.revoke(mailbox.id);
     return ended;
   }),
+  committed(reviewMethods.suspend, (store, request, { site }) =>
+    store.recipients.change((mailboxIn(store, request) ?? noMailbox(request.guid)).id, { suspends: true, site }),
+  ),
+  committed(reviewMethods.resume, async (store, request, { source }) => {
+    const { id } = mailboxIn(store, request) ?? noMailbox(request.guid);
+    return (await store.recipients.suspensions.confirm(id, source)).map(({ name }) => name);
+  }),
   committed(reviewMethods.externalForwardings, externalForwardings),
   committed(reviewMethods.redirectTargets, async (store, { guids, ...scope }) => {
     const found = [];
@@ -64,7 +71,8 @@ function mailboxIn({ recipients }: CopyStore, { guid, domains }: OfMailbox): Mai
 
 /** Lists what can be set up with the user's password. */
 function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly AccessEntry[] {
-  const { access } = store.recipients;
+  const { access, suspensions } = store.recipients;
+  const suspended = suspensions.of(mailbox.id);
   const credential =
     (type: 'AppPassword' | 'Passkey') =>
     ({ name, createdMs }: { name: string; createdMs: number }) => ({
@@ -72,6 +80,7 @@ function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly
       mailbox: mailbox.address,
       name,
       sinceMs: createdMs,
+      suspension: suspended.find((each) => each.kind === type && each.name === name)?.suspendedBy,
     });
   return [
     ...access.appPasswords(mailbox.id).map(credential('AppPassword')),

@@ -102,7 +102,7 @@ function credentialOf(store: CopyStore, mailbox: Mailbox, userGuid: string | und
   const access = {
     guid,
     isShared: recipients.access.isShared(id),
-    appPasswords: recipients.access.appPasswords(id).map(({ name, hash }) => ({ name, hash })),
+    appPasswords: recipients.access.validAppPasswords(id).map(({ name, hash }) => ({ name, hash })),
     isOpen: userGuid !== undefined && recipients.access.isDelegate(id, userGuid),
     generation,
     ...protocolsField(settings, id),
@@ -146,7 +146,7 @@ export function openAccount(store: CopyStore, mailboxId: number): OpenAccount {
   if (mailbox === undefined || lockedMs !== null || store.recipients.access.isShared(mailboxId)) return null;
   // Omit the SCRAM keys, which a login may add without a change of password.
   const phc = mailbox.credential === null ? null : splitCredential(mailbox.credential).phc;
-  const appPasswords = store.recipients.access.appPasswords(mailboxId).map(({ hash }) => hash);
+  const appPasswords = store.recipients.access.validAppPasswords(mailboxId).map(({ hash }) => hash);
   const webSessions = liveSessions(store, mailbox).map(({ hash }) => hash);
   return {
     guid: mailbox.guid,

@@ -51,11 +51,16 @@ export const outboxHandlers: readonly CopyHandler[] = [
   ...[outgoingMethods.change, outgoingMethods.changeBySender].map((method) =>
     committed(method, async (_, { action, ...selection }, { outgoing }) => {
       const { queues, held } = outgoing();
+      if (action === 'resume') return { changed: await queues.resume(selection) };
       if (action === 'retry') held.forgetReports();
       const changed = action === 'retry' ? queues.retry(selection) : queues.remove(selection, action === 'return');
       return { changed: await changed };
     }),
   ),
+  committed(outgoingMethods.holdRevoked, (_, { guid }, { outgoing }) => {
+    const { queues, held } = outgoing();
+    return queues.revoke((id, message) => held.revoked(id, message, guid));
+  }),
   committed(outgoingMethods.holdQueue, (store, { domain, isHeld }) => holdQueue(store.outbox, domain, isHeld)),
 
   committed(senderMethods.states, (store, { guids }) => guids.map((guid) => stateOf(store, guid))),

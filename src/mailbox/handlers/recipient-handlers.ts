@@ -38,7 +38,7 @@ export const recipientHandlers: readonly CopyHandler[] = [
     const mailbox = resolvedMailbox(store, guid, address);
     const leavesDomain = domainOf(parts.names?.change.address ?? address) !== domainOf(address);
     if (leavesDomain) refuseQuarantineAddress(store, mailbox, parts.names?.change.address ?? address, site);
-    await changeWithin(store, mailbox, (leavesDomain ? parts.names : parts.limits)?.room, changeOf(parts));
+    await changeWithin(store, mailbox, (leavesDomain ? parts.names : parts.limits)?.room, { ...changeOf(parts), site });
   }),
   committed(recipientMethods.senders, (store, { address }) => {
     const mailbox = store.mailboxByAddress(address);
@@ -66,14 +66,15 @@ export const recipientHandlers: readonly CopyHandler[] = [
   committed(recipientMethods.setCredential, async (store, { address, credential }, { source }) => {
     await store.setCredential(mailboxAt(store, address).id, credential, source);
   }),
-  committed(recipientMethods.importCredential, async (store, { guid, address, credential }, { source }) => {
+  committed(recipientMethods.importCredential, async (store, { guid, address, credential }, { site }) => {
     const mailbox = resolvedMailbox(store, guid, address);
     const holder = store.recipients.identities.holderOf(mailbox.address);
     const before = splitImported(mailbox.credential);
     const isFree = holder?.identity === null && !holder.isLocal;
     const isSet = before === undefined ? isFree : before.hash !== splitImported(credential)?.hash;
-    if (isSet) await store.setCredential(mailbox.id, credential, source);
-    return { isSet };
+    if (!isSet) return { isSet };
+    await store.recipients.change(mailbox.id, { credential, site });
+    return { isSet, hasSuspended: store.recipients.suspensions.of(mailbox.id).length > 0 || undefined };
   }),
   committed(recipientMethods.renameMailbox, async (store, { address, change, room }) => {
     await changeWithin(store, mailboxAt(store, address), room, { names: given(change) });

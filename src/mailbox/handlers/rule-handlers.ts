@@ -65,7 +65,14 @@ export const ruleHandlers: readonly CopyHandler[] = [
       checkForwardingRules(served, mailbox, before, after);
       return withSimpleRules(scripts, after);
     };
-    return store.scripts.change(mailbox.id, next, served.source);
+    // The form shows these addresses, and asks for the password.
+    const changed =
+      parts.rules && newForwardingRules(readSimpleRules(store.scripts.of(mailbox.id)).rules.rules, parts.rules);
+    const entered = [
+      ...(parts.forwarding?.isOn ? parts.forwarding.to : []),
+      ...(changed ?? []).flatMap(({ forwardTo = [] }) => forwardTo),
+    ];
+    return store.scripts.change(mailbox.id, next, served.source, served.source === 'self-service' ? entered : []);
   }),
 ];
 

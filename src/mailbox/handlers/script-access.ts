@@ -7,6 +7,7 @@ import { includedActions, type OutgoingAction, outgoingActions } from '../../mai
 import { readSimpleRules, simpleScriptName } from '../../mail/sieve/simple-rules.ts';
 import type { Mailbox } from '../../store/mail-types.ts';
 import { ALL_MAILBOXES } from '../../store/mailbox-state.ts';
+import { ANY_TARGET, markOfTarget } from '../../store/rules/redirect-marks.ts';
 import type { CopyStore } from '../committed.ts';
 
 /** See review-methods.ts. */
@@ -35,7 +36,15 @@ export function ruleEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): r
     if (isLocked) return { ...redirect, suspendedBy: 'lock' };
     return store.scripts.redirectsOutside(mailbox.id) ? redirect : { ...redirect, suspendedBy: 'policy' };
   };
-  const own = outgoingActions(sets, 'personal').map(entryOf);
+  const marks = store.settings.of(mailbox.id).accessMarks ?? [];
+  const own = outgoingActions(sets, 'personal').map((action) => {
+    const entry = entryOf(action);
+    if (action.kind === 'reply') return entry;
+    const mark = markOfTarget(marks, action.kind === 'computed' ? ANY_TARGET : action.target);
+    if (entry.isExternal) return { ...entry, suspension: mark?.suspendedBy };
+    // The shared mark does not stop an internal target.
+    return { ...entry, targetGuid: mark?.guid, suspension: mark?.name === ANY_TARGET ? undefined : mark?.suspendedBy };
+  });
   // These redirects count as the organisation's, so neither the lock nor the policy stops them.
   const included = includedActions(sets).map((action) => ({
     ...entryOf(action),

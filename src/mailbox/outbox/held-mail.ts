@@ -2,8 +2,9 @@
  * Mail that a locked account has submitted, or that its rules have queued, stays in the outbox for an administrator to
  * inspect. The account is identified by its GUID, so only unlocking that account releases the mail.
  *
- * A hold is not stored: it follows from the account's state whenever the message is due. If the account is in another
- * storage group, the hub asks there before it sends (transport/sending/clearance.ts), and reports a hold to this copy.
+ * That hold is not stored: it follows from the account's state whenever the message is due. If the account is in
+ * another storage group, the hub asks there before it sends (transport/sending/clearance.ts), and reports a hold to
+ * this copy. A revocation marks the same mail in every outbox, so that it stays held after the unlock.
  */
 import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -12,7 +13,7 @@ import type { OutgoingWorkItem } from '../../copy-api/mailflow/outgoing-methods.
 import type { HoldReason } from '../../copy-api/mailflow/sender-methods.ts';
 import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { loginIn, originOf } from '../../mail/transit/origin.ts';
-import type { OutgoingMessage } from '../../mail/transit/outgoing/outgoing-message.ts';
+import type { OutgoingMessage, OutgoingRecipient } from '../../mail/transit/outgoing/outgoing-message.ts';
 import { guidIn } from '../../mail/transit/recipient-reference.ts';
 import { trackingIdOf } from '../../mail/transit/tracking.ts';
 import type { MailStore } from '../../store/mail-store.ts';
@@ -43,12 +44,15 @@ export class HeldMail {
     this.#reported.clear();
   }
 
-  /** Returns the recipients in `due` that are not held, and what the hub must check before it sends to them. */
+  /** Returns the recipients in `wanted` that are not held, and what the hub must check before it sends to them. */
   release(
     id: number,
     message: OutgoingMessage,
-    due: readonly string[],
+    wanted: readonly string[],
   ): Pick<OutgoingWorkItem, 'recipients' | 'checks'> {
+    const revoked = new Set(message.recipients.flatMap(({ address, isRevoked }) => (isRevoked ? address : [])));
+    const due = wanted.filter((address) => !revoked.has(address));
+    if (due.length === 0) return { recipients: [] };
     const { writer, countsFor: submitter } = this.#responsibleFor(id, message);
     // The organisation's redirects leave first and by themselves, so that a user at her limit cannot escape an archive.
     const exempt = new Set(message.recipients.flatMap(({ address, isUncounted }) => (isUncounted ? address : [])));
@@ -62,6 +66,18 @@ export class HeldMail {
     const accounts = this.#elsewhere(distinct([writer, ...recipients.map((address) => owners.get(address))]));
     const hasChecks = accounts.length > 0 || countsFor !== undefined;
     return { recipients, ...(hasChecks && { checks: { accounts, countsFor } }) };
+  }
+
+  /** Marks the waiting recipients that a lock of this account would hold. Without any, returns the same message. */
+  revoked(id: number, message: OutgoingMessage, guid: string): OutgoingMessage {
+    const isWriter = this.#responsibleFor(id, message).writer === guid;
+    const isMeant = ({ state, ruleOwner }: OutgoingRecipient) =>
+      state === 'waiting' && (isWriter || ruleOwner === guid);
+    if (!message.recipients.some(isMeant)) return message;
+    return {
+      ...message,
+      recipients: message.recipients.map((each) => (isMeant(each) ? { ...each, isRevoked: true } : each)),
+    };
   }
 
   /** For Get-Message, which asks the other storage groups about `accountsElsewhere`. */

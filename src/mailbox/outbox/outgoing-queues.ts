@@ -127,6 +127,26 @@ export class OutgoingQueues {
     return this.#changeAll(selection, (message) => retriedAt(message, this.#clock.wallMs()));
   }
 
+  /** Applies `revoked` (held-mail.ts) to all messages. Returns how many it has marked. */
+  async revoke(revoked: (id: number, message: OutgoingMessage) => OutgoingMessage): Promise<number> {
+    let count = 0;
+    await this.#changeAll({ domain: null, messageId: null }, (message, id) => {
+      const marked = revoked(id, message);
+      if (marked !== message) count += 1;
+      return marked;
+    });
+    return count;
+  }
+
+  /** Ends the hold of a revocation for the selected messages. Returns their number. */
+  resume(selection: Selection): Promise<number> {
+    return this.#changeAll(selection, (message) => {
+      if (!message.recipients.some(({ isRevoked }) => isRevoked)) return message;
+      const recipients = message.recipients.map(({ isRevoked: _, ...recipient }) => recipient);
+      return retriedAt({ ...message, recipients }, this.#clock.wallMs());
+    });
+  }
+
   /** Removes the selected messages. With `isReturned`, their senders get a bounce. */
   remove(selection: Selection, isReturned: boolean): Promise<number> {
     return this.#changeAll(selection, (message, id) => {

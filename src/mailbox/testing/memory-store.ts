@@ -29,12 +29,14 @@ export class MemoryStore implements CopyStore {
     held: () => [],
     divertingIdentities: () => [],
   } as unknown as CopyStore['submissions'];
+  readonly background = { add: () => undefined, wake: () => undefined };
   readonly emailIndex = { builds: { noteFilled: () => undefined } };
   /** What has arrived, by mailbox address: one entry for each copy of a message. */
   readonly arrived = new Map<string, Delivery[]>();
   readonly scripts: CopyStore['scripts'] = {
     of: () => [],
     change: () => Promise.reject(noFolders()),
+    reviewWith: () => undefined,
     redirectsOutside: () => true,
     setRedirectsOutside: () => Promise.reject(noFolders()),
     hasOutboundRoute: () => false,
@@ -95,6 +97,7 @@ export class MemoryStore implements CopyStore {
       import: async () => undefined,
     },
     signIn: noSignIn,
+    suspensions: { of: () => [] } as unknown as Recipients['suspensions'],
     access: {
       isShared: () => false,
       createShared: () => Promise.reject(noFolders()),
@@ -107,6 +110,8 @@ export class MemoryStore implements CopyStore {
       representedBy: () => [],
       setDelegate: async () => undefined,
       appPasswords: () => [],
+      validAppPasswords: () => [],
+      validPasskeys: () => [],
       addAppPassword: () => Promise.reject(noFolders()),
       removeAppPassword: async () => undefined,
       passkeys: () => [],

@@ -14,16 +14,16 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import { type Answered, printFailureNotice } from '../../mail/sieve/replies.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits } from '../../mail/transit/delivery.ts';
 import { isSentCopy, withSharedId } from '../../mail/transit/delivery-trace.ts';
-import type { MailSite } from '../../mail/transit/site.ts';
+import { leavesFirm, type MailSite } from '../../mail/transit/site.ts';
 import { type ChangePort, type Plan, stepsInTurns } from '../change-port.ts';
 import { PendingFiler } from '../collections/pending-messages.ts';
 import { ServerFolders } from '../collections/server-folders.ts';
-import { DELIVERY_TURN, MAX_DELIVERY_PLANS } from '../limits.ts';
+import { DELIVERY_TURN, MAX_CHECKED_ACCOUNTS, MAX_DELIVERY_PLANS } from '../limits.ts';
 import type { MailStore } from '../mail-store.ts';
 import type { Mailbox } from '../mail-types.ts';
 import { hasClientCopy } from '../messages/sent-copies.ts';
 import type { PlanContext } from '../plan-context.ts';
-import { type Arrival, DeliveryScripts } from '../rules/delivery-scripts.ts';
+import { type Arrival, DeliveryScripts, type Verdict } from '../rules/delivery-scripts.ts';
 import { type Fate, type Landing, planActions, unruledFate } from '../rules/plan-actions.ts';
 import { ScriptFolders } from '../rules/script-folders.ts';
 import type { StoredScripts } from '../rules/scripts.ts';
@@ -66,6 +66,8 @@ export class Deliverer {
   readonly #wantedFolders = new Map<string, WantedFolder & { readonly mailboxId: number }>();
   readonly #triedFolders = new Set<string>();
   readonly #failures = new Map<number, Failure>();
+  /** The directory users whose scripts send the message on, and whether their accounts have been checked. */
+  readonly #accounts = new Map<number, boolean>();
 
   constructor(parts: DeliveryParts, delivery: Delivery, how: DeliveryOptions = {}) {
     this.#parts = parts;
@@ -98,6 +100,7 @@ export class Deliverer {
       await this.#senders.resolve();
       await this.#purged.resolve();
       await this.#scripts.runPutOff();
+      await this.#checkAccounts();
       await this.#createFolders();
       await this.#serverFolders.create(this.#parts.port);
     }
@@ -149,6 +152,7 @@ export class Deliverer {
       this.#senders.isPending ||
       this.#wantedFolders.size > 0 ||
       this.#purged.isPending ||
+      this.#accounts.values().some((isChecked) => !isChecked) ||
       this.#serverFolders.areLacking;
     return isPending ? undefined : plan;
   }
@@ -177,11 +181,27 @@ export class Deliverer {
     const { mailbox, folder } = landing;
     const verdict = this.#scripts.verdictFor({ mailboxId: mailbox.id, name, head, isKeeper });
     if (verdict === undefined) return unruledFate(folder);
+    this.#noteAccount(present, mailbox, verdict);
     const known = { present, delivery: this.#delivery, scripts: this.#parts.scripts, site: this.#site };
     const fate = planActions({ ...known, willCreate: (id, filing) => this.#willCreate(id, filing) }, landing, verdict);
     if (fate.failure !== undefined)
       this.#failures.set(mailbox.id, { mailbox, about: verdict.about, reason: fate.failure });
     return fate;
+  }
+
+  /** A directory does not announce that it has disabled an account, so it is asked before mail leaves the firm. */
+  #noteAccount({ queries }: PlanContext, { id, address, credential }: Mailbox, { owner }: Verdict): void {
+    if (typeof owner === 'string' || credential !== null || this.#accounts.has(id)) return;
+    const targets = [...owner.redirects, ...owner.notifications.flatMap(({ to, cc }) => [...to, ...cc])];
+    const leaves = targets.some((target) => leavesFirm(target, address, this.#site));
+    if (leaves && queries.identities.identityOf(id) !== undefined) this.#accounts.set(id, false);
+  }
+
+  async #checkAccounts(): Promise<void> {
+    const ids = [...this.#accounts].flatMap(([id, isChecked]) => (isChecked ? [] : id));
+    for (const id of ids) this.#accounts.set(id, true);
+    // Those of a large group that are left rely on the periodic review.
+    await Promise.all(ids.slice(0, MAX_CHECKED_ACCOUNTS).map((id) => this.#parts.scripts.reviewer?.checkAccount(id)));
   }
 
   #willCreate(mailboxId: number, filing: WantedFolder): boolean {

@@ -1,15 +1,15 @@
 /** Finds the facts that open a new way into or out of a mailbox: credentials, forwardings, redirects and URLs. */
 
 import { canonicalAddress } from '../../mail/address.ts';
-import { sieveLimits } from '../../mail/sieve/limits.ts';
-import { includedActions, mayIncludePersonal, outgoingActions } from '../../mail/sieve/outgoing-actions.ts';
+import { includedActions, isTooLarge, mayIncludePersonal, outgoingActions } from '../../mail/sieve/outgoing-actions.ts';
 import type { ScriptSet } from '../../mail/sieve/script-set.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
-import type { Publication } from '../../settings/mailbox-settings.ts';
+import type { AccessMark, Publication } from '../../settings/mailbox-settings.ts';
 import { NO_RECIPIENTS } from '../delivery/further-recipients.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import type { Queries } from '../queries.ts';
 import { ELSEWHERE, isRecipientAnnotation, type RecipientsElsewhere } from '../recipients/recipient-annotations.ts';
+import { ANY_TARGET } from '../rules/redirect-marks.ts';
 import type { AccessChange } from './notice-text.ts';
 
 const MAY_REDIRECT = /redirect|notify|:global/i;
@@ -30,7 +30,7 @@ export function accessChangesOf(queries: Queries, fact: Fact, global: ScriptSet)
     case 'SecondFactorRemoved':
       return [{ kind: 'second-factor', detail: 'removed' }];
     case 'SettingsSet':
-      return newPublications(queries, fact);
+      return [...newPublications(queries, fact), ...newSuspensions(queries, fact)];
     case 'ScriptsChanged':
       return newRedirects(queries.rules.scriptsOf(fact.mailboxId), fact, global);
     case 'TakersSet':
@@ -55,6 +55,19 @@ function newPublications(queries: Queries, { mailboxId, values }: FactOf<'Settin
   const isKnown = ({ secret, detail }: Publication): boolean =>
     before.some((each) => each.secret === secret && (each.detail === 'full' || detail === 'freeBusy'));
   return after.filter((each) => !isKnown(each)).map(({ detail }) => ({ kind: 'publication', detail }));
+}
+
+function newSuspensions(queries: Queries, { mailboxId, values }: FactOf<'SettingsSet'>): readonly AccessChange[] {
+  const after = JSON.parse(values.find(({ name }) => name === 'accessMarks')?.json ?? '[]') as AccessMark[];
+  const before = queries.settings.of(mailboxId).accessMarks ?? [];
+  const suspended = (marks: readonly AccessMark[]): Set<string> =>
+    new Set(marks.filter(({ suspendedBy }) => suspendedBy === 'reset').map(describeMark));
+  return [...suspended(after).difference(suspended(before))].map((detail) => ({ kind: 'suspension', detail }));
+}
+
+function describeMark({ kind, name }: AccessMark): string {
+  if (kind !== 'Redirect') return `The ${kind === 'Passkey' ? 'passkey' : 'app password'} ${JSON.stringify(name)}`;
+  return name === ANY_TARGET ? 'Forwarding by rules to other addresses' : `Forwarding to <${name}>`;
 }
 
 function newTargets(queries: Queries, fact: FactOf<'TakersSet' | 'AnnotationsSet'>): readonly string[] {
@@ -86,11 +99,6 @@ function newRedirects(before: ScriptSet, fact: FactOf<'ScriptsChanged'>, global:
   return [...redirects].flatMap(([key, each]) =>
     !known.has(key) || (each.kind === 'computed' && mayDiffer) ? each : [],
   );
-}
-
-/** Parsing runs on the thread that serves all sessions, and a short command triggers it. */
-function isTooLarge(scripts: ScriptSet): boolean {
-  return scripts.reduce((sum, { text }) => sum + text.length, 0) > sieveLimits.scriptBytes;
 }
 
 function redirectsOf(personal: ScriptSet, global: ScriptSet): ReadonlyMap<string, AccessChange> {

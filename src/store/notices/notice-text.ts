@@ -14,6 +14,7 @@ export interface Notice {
 
 const SUBJECTS = {
   password: 'Your password was changed',
+  suspension: 'Some access to your account was suspended',
   'app-password': 'An app password was added to your account',
   passkey: 'A passkey was added to your account',
   'second-factor': 'The second factor of your account was changed',
@@ -30,12 +31,18 @@ const SOURCES = {
   managesieve: 'by a program that edits mail rules (ManageSieve), after a login to your account',
 };
 
+const SUSPENDED = [
+  'These were set up recently, perhaps by someone who knew your password. Mail that is not forwarded stays here.',
+  'In the settings of the webmail, confirm those that are yours, and remove the others. Or ask your administrator.',
+];
+
 const LAST = 'Further changes of this kind will not be reported until midnight UTC. Check your settings then.';
 
 export interface AccessChange {
   /** `computed` is a redirect whose target a script builds from variables. `large`: the scripts were not parsed. */
   readonly kind:
     | 'password'
+    | 'suspension'
     | 'app-password'
     | 'passkey'
     | 'second-factor'
@@ -51,18 +58,22 @@ export interface AccessChange {
 /** The notice contains no link, so that users need not inspect one to distinguish it from phishing. */
 export function printOwnerNotice({ address, changes, source, isLast }: Notice, stamp: ReplyStamp): Buffer {
   const more = changes.length - MAX_NOTICE_LINES;
+  const suspends = changes.some(({ kind }) => kind === 'suspension');
   const advice =
     source === 'administrator'
       ? ['If you did not expect this, ask your administrator about it.']
       : [
           'If this was you, there is nothing to do. If not, someone else has access to your account:',
-          'tell your administrator at once. A new password alone does not remove app passwords, passkeys or forwardings.',
+          'tell your administrator at once. Changing the password yourself does not end app passwords, passkeys or forwardings.',
         ];
   const text = [
     `The account ${address} was changed:`,
     '',
     ...changes.slice(0, MAX_NOTICE_LINES).map((change) => `- ${sentenceOf(change)}`),
-    ...(more > 0 ? [`- Mail can be forwarded to ${more} more addresses.`] : []),
+    ...(more > 0
+      ? [suspends ? `- There are ${more} more changes.` : `- Mail can be forwarded to ${more} more addresses.`]
+      : []),
+    ...(suspends ? ['', ...SUSPENDED] : []),
     '',
     `When: ${formatMessageDate(stamp.nowMs)}`,
     `How: ${SOURCES[source]}`,
@@ -76,6 +87,7 @@ export function printOwnerNotice({ address, changes, source, isLast }: Notice, s
 function sentenceOf({ kind, detail }: AccessChange): string {
   const text = oneLine(detail);
   if (kind === 'password') return 'A new password was set.';
+  if (kind === 'suspension') return `${text} was suspended.`;
   if (kind === 'second-factor') return `An authenticator app was ${text} as the second factor.`;
   if (kind === 'publication')
     return `A calendar was published. Anyone who has its link sees ${detail === 'full' ? 'its events' : 'its busy times'}.`;

@@ -4,6 +4,7 @@
  */
 
 import { Problem } from '../../base/problem.ts';
+import type { MailSite } from '../../mail/transit/site.ts';
 import type { Fact } from '../facts.ts';
 import { planCredential } from '../folders/plan-folders.ts';
 import { MAX_DELEGATES } from '../limits.ts';
@@ -13,6 +14,7 @@ import type { MailboxLimits } from '../mailbox-state.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { planType } from './accounts/mailbox-access.ts';
 import { lockOwnerAfter, planEndOfSessions, planLock } from './accounts/plan-account.ts';
+import { marksAfter } from './accounts/suspensions.ts';
 import { planNames } from './plan-names.ts';
 import { planForwarding } from './plan-recipients.ts';
 import { type ProfileChange, planProfile } from './profiles/plan-profile.ts';
@@ -32,8 +34,12 @@ export interface MailboxChange {
   readonly isShared?: boolean | undefined;
   /** Used together with `isShared`. */
   readonly isRoom?: boolean | undefined;
-  /** Null removes the password. */
+  /** Null removes the password. Either is a reset (accounts/suspensions.ts). */
   readonly credential?: string | null | undefined;
+  /** A reset for a password that is kept elsewhere. The user's sessions end. */
+  readonly suspends?: boolean | undefined;
+  /** Tells which redirects a reset or a conversion suspends. If absent, only the mailbox's domain is ours. */
+  readonly site?: MailSite | undefined;
   readonly limits?: Partial<MailboxLimits> | undefined;
   readonly settings?: object | undefined;
   /** The settings of a group. */
@@ -63,11 +69,19 @@ export function planChange(state: PlanContext, mailboxId: number, change: Mailbo
   const unpublishes = isLocked === true || converts || unbinds;
   const facts: Fact[] = unpublishes ? [...planEndOfPublications(state, mailboxId)] : [];
   const converted = isShared === true && (converts || changesRoom) && { isConverted: true };
-  const kept = { ...queries.settings.of(mailboxId), ...(unpublishes && { publications: null }), ...converted };
-  // This precedes the new type, so that no failover in between shows the private events.
-  if (converted) facts.push(...planMailboxSettings(state, mailboxId, kept));
+  const cause = converted ? 'conversion' : (credential !== undefined || change.suspends) && 'reset';
+  const marks = cause ? marksAfter(state, mailboxId, cause, change.site) : [];
+  const suspended = marks.length > 0 && { accessMarks: marks };
+  const kept = {
+    ...queries.settings.of(mailboxId),
+    ...(unpublishes && { publications: null }),
+    ...converted,
+    ...suspended,
+  };
+  // This precedes the new type and password, so that no failover in between shows private events or spares a thief.
+  if (converted || suspended) facts.push(...planMailboxSettings(state, mailboxId, kept));
   // Another person may be bound next. This and a conversion record the old lock state, so they come first.
-  if (unbinds) facts.push(...planEndOfSessions(state, mailboxId));
+  if (unbinds || change.suspends) facts.push(...planEndOfSessions(state, mailboxId));
   if (isShared !== undefined) facts.push(...planType(state, mailboxId, isShared));
   // A failover may keep only the first records. The old password must not open the account in any such state.
   if (isLocked === true) facts.push(...planLock(state, mailboxId, Math.floor(wallMs)));

@@ -19,6 +19,7 @@ import { type Identities, StoredIdentities } from './accounts/identities.ts';
 import { type MailboxAccess, StoredAccess } from './accounts/mailbox-access.ts';
 import { isLockedByOperator, limitedAddresses } from './accounts/plan-account.ts';
 import { type SenderAccounts, senderAccounts } from './accounts/sender-accounts.ts';
+import { type Suspensions, suspensions } from './accounts/suspensions.ts';
 import { type AddressChange, listEntriesOf } from './address-changes.ts';
 import { type AddressClaims, StoredClaims } from './address-claims.ts';
 import { type AllMailboxes, allMailboxes } from './all-mailboxes.ts';
@@ -41,6 +42,7 @@ export interface Recipients {
   readonly profiles: Profiles;
   /** Delegates, app passwords and passkeys. */
   readonly access: MailboxAccess;
+  readonly suspensions: Suspensions;
   readonly signIn: SignIn;
   /** The accounts' locks and sending limits, for outgoing mail. */
   readonly sending: SenderAccounts;
@@ -131,6 +133,7 @@ export class StoredRecipients implements Recipients {
   readonly directoryAliases: DirectoryAliases;
   readonly profiles: Profiles;
   readonly access: MailboxAccess;
+  readonly suspensions: Suspensions;
   readonly signIn: SignIn;
   readonly claims: AddressClaims;
   readonly references: References;
@@ -144,6 +147,7 @@ export class StoredRecipients implements Recipients {
     this.directoryAliases = directoryAliases(port);
     this.profiles = storedProfiles(port);
     this.access = new StoredAccess(port, random);
+    this.suspensions = suspensions(port);
     this.signIn = storedSignIn(port, random);
     this.claims = new StoredClaims(port);
     this.references = new StoredReferences(port);
@@ -175,7 +179,7 @@ export class StoredRecipients implements Recipients {
 
   change(mailboxId: number, change: MailboxChange): Promise<void> {
     return this.#port.change((state) => {
-      const { names: _, senders, ...others } = change;
+      const { names: _names, site: _site, senders, ...others } = change;
       if (senders !== undefined) groupOrProblem(state, mailboxId);
       if (Object.values(others).some((each) => each !== undefined)) mailboxOrProblem(state, mailboxId);
       const facts = planChange(state, mailboxId, change);

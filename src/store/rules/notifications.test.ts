@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import PostalMime from 'postal-mime';
 import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import { ANNA, BO, letter, mailOf, outboxOf, rulesWorld, sendOn, takenOver } from '../testing/rules-world.ts';
 import type { World } from '../testing/store-world.ts';
 
@@ -51,7 +52,10 @@ test("notify: external redirects are forbidden: only the user's external recipie
   const world = await rulesWorld({ '': 'notify "mailto:audit@far.test";', [ANNA]: script });
   await world.store.scripts.setRedirectsOutside(false);
   await world.store.deliver(letter(1));
-  assert.deepEqual([notified(world), mailOf(world, ANNA)], [['audit@far.test', BO], ['Archive: letter 1']]);
+  assert.deepEqual(
+    [notified(world).map(addressIn), mailOf(world, ANNA)],
+    [['audit@far.test', BO], ['Archive: letter 1']],
+  );
 });
 
 test('notify: the log ends behind any record of the delivery, and the hub tries again: each is queued once', async () => {

@@ -33,7 +33,8 @@ import { ScriptError, shown } from '../../mail/sieve/script-error.ts';
 import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
 import { decodeTrace, encodeTrace, responseTrace } from '../../mail/transit/delivery-trace.ts';
 import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
-import { isInSite, type MailSite } from '../../mail/transit/site.ts';
+import { isInSite, leavesFirm, type MailSite } from '../../mail/transit/site.ts';
+import type { AccessMark } from '../../settings/mailbox-settings.ts';
 import { DELIVERY_MEMORY_MS, MAX_REDIRECT_HOPS } from '../limits.ts';
 import type { FlagMask, Folder, Mailbox } from '../mail-types.ts';
 import { fitsQuota, quotaOf } from '../messages/quota.ts';
@@ -44,6 +45,7 @@ import { settableFlags } from '../sharing/rights.ts';
 import { noteOfDelivery, type Verdict } from './delivery-scripts.ts';
 import { type MarkName, newMark, noteOfMark } from './marks.ts';
 import { NotificationCount } from './notification-count.ts';
+import { markOfTarget, marksOf } from './redirect-marks.ts';
 import type { Mark } from './rule-facts.ts';
 import { ScriptFolders } from './script-folders.ts';
 import type { StoredScripts } from './scripts.ts';
@@ -191,6 +193,7 @@ class ActionPlan {
   readonly #mailboxId: number;
   readonly #folders: ScriptFolders;
   readonly #marks: Mark[] = [];
+  #accessMarks: readonly AccessMark[] | undefined;
   /** The mailbox keeps no copy, because an administrator forwards the message. */
   readonly #onlyForwards: boolean;
 
@@ -210,7 +213,7 @@ class ActionPlan {
     const note = noteOfDelivery(this.#surroundings.delivery.deliveryId);
     for (const { id, seconds } of seen) this.#marks.push(this.#mark(['seen', id], seconds * 1_000, note));
     const wanted = this.#filed(actions);
-    const allowed = this.#despiteLock(actions.redirects);
+    const allowed = this.#despiteLock(actions.redirects.filter((address) => !this.#isSuspended(address)));
     const redirects = this.#redirects(allowed);
     const isWithheld = redirects === undefined || allowed.length < actions.redirects.length;
     const mustStay = isWithheld && wanted.length === 0 && !this.#onlyForwards;
@@ -219,7 +222,7 @@ class ActionPlan {
     const ownRedirects = redirects?.filter((address) => this.#isStoppedByLock(address)) ?? [];
     return {
       filed,
-      redirects: redirects ?? [],
+      redirects: redirects?.map((address) => (this.#isOwners(address) ? this.#boundTo(address) : address)) ?? [],
       ownRedirects,
       exemptRedirects: redirects?.filter((address) => !this.#isOwners(address)) ?? [],
       marks: this.#marks,
@@ -265,6 +268,28 @@ class ActionPlan {
     const state = filing.creates ? 'cannot be created' : 'does not exist';
     const orRights = isOthers(filing.folder) ? ', or you may not add messages to it' : '';
     throw new ScriptError(`the folder ${shown(filing.folder)} ${state}${orRights}`);
+  }
+
+  #isSuspended(address: string): boolean {
+    const why = this.#isOwners(address) ? this.#whySuspended(address) : undefined;
+    if (why !== undefined) this.#notes.push(`not redirected to ${shown(address)}: ${why}`);
+    return why !== undefined;
+  }
+
+  #whySuspended(address: string): string | undefined {
+    if (!leavesFirm(address, this.#landing.mailbox.address, this.#surroundings.site)) return undefined;
+    const suspension = this.#markOf(address)?.suspendedBy;
+    return suspension && SUSPENDED[suspension];
+  }
+
+  /** A reference to the recipient who had the address when the user chose it. */
+  #boundTo(address: string): string {
+    return referenceOrAddress(address, this.#isOurs(address) ? this.#markOf(address)?.guid : undefined);
+  }
+
+  #markOf(address: string): AccessMark | undefined {
+    this.#accessMarks ??= marksOf(this.#present, this.#mailboxId);
+    return markOfTarget(this.#accessMarks, address);
   }
 
   /** A lock withholds the user's redirects if one of them is external. The organisation's continue. */
@@ -376,7 +401,7 @@ class ActionPlan {
       return why === undefined;
     };
     const notification = { ...wanted, to: wanted.to.filter(isAllowed), cc: wanted.cc.filter(isAllowed) };
-    const recipients = [...notification.to, ...notification.cc];
+    const recipients = [...notification.to, ...notification.cc].map((each) => (isOwners ? this.#boundTo(each) : each));
     if (recipients.length === 0) return undefined;
     const purpose = ['notification', isOwners, ...wanted.to, ...wanted.cc].join('\n');
     const written = this.#written(purpose, (stamp) => printNotification(about, this.#answerer(), notification, stamp));
@@ -394,7 +419,8 @@ class ActionPlan {
   }
 
   #whyNotNotified(address: string, isOwners: boolean): string | undefined {
-    if (this.#isOurs(address)) return undefined;
+    const suspension = isOwners ? this.#whySuspended(address) : undefined;
+    if (suspension !== undefined || this.#isOurs(address)) return suspension;
     if (isOwners && this.#isLocked()) return LOCKED;
     if (isOwners && !this.#surroundings.scripts.redirectsOutside(this.#mailboxId))
       return `an administrator has forbidden redirects to other domains, such as ${shown(address)}`;
@@ -456,6 +482,11 @@ class ActionPlan {
 
 const SPAM = 'it was taken for spam';
 const LOCKED = 'the account is locked';
+const SUSPENDED = {
+  reset: 'the user has not confirmed that since the password was reset',
+  conversion: 'the former user had set that',
+  directory: 'the account is disabled in the directory',
+};
 const LOOP = 'it has been here before, or has been redirected too often';
 const NO_ROOM = 'too much mail is waiting to leave';
 

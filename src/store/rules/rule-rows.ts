@@ -14,10 +14,13 @@ export class RuleRows {
   readonly #scripts: TableRows;
   readonly #marks: TableRows;
   readonly #activate: () => StatementSync;
+  readonly #owners: () => number[];
 
   constructor(database: Database) {
     this.#scripts = new TableRows(database, 'sieve_script');
     this.#marks = new TableRows(database, 'sieve_mark');
+    const owners = database.prepareLater('SELECT mailbox FROM sieve_script WHERE is_active');
+    this.#owners = () => (database.has('sieve_script') ? owners().all() : []).map((row) => Number(row[0]));
     this.#activate = database.prepareLater(
       'UPDATE sieve_script SET is_active = NOT is_active WHERE mailbox = ? AND is_active <> (name IS ?)',
     );
@@ -25,6 +28,11 @@ export class RuleRows {
 
   scriptsOf(mailboxId: number): ScriptSet {
     return this.#scripts.where('mailbox = ?', mailboxId).map(scriptOf);
+  }
+
+  /** The ids of the mailboxes that have an active script, including removed ones. */
+  owners(): number[] {
+    return this.#owners();
   }
 
   /** Without a name, returns the active script. */

@@ -17,12 +17,29 @@ import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { quotaOf } from '../messages/quota.ts';
 import { CONNECTOR_SETTING, planSetting, settingsOf } from '../outbox/organisation-settings.ts';
 import type { PlanContext } from '../plan-context.ts';
+import { planRedirectMarks } from './redirect-marks.ts';
+
+/** The port through which a hub is asked what the marks of redirect-marks.ts depend on. */
+export interface RedirectReviewer {
+  /** The mailbox needs a review in the background. It may be called inside a change. */
+  note(mailboxId: number): void;
+  /** Both ask now, and wait briefly for the result. They do nothing if no hub responds. */
+  bindTargets(mailboxId: number): Promise<void>;
+  checkAccount(mailboxId: number): Promise<void>;
+}
 
 export interface Scripts {
   /** Sorted by name. ALL_MAILBOXES selects the organisation, whose active script runs before each user's. */
   of(ownerId: number): ScriptSet;
-  /** Problem('MailboxNotFound'), and what `next` throws. */
-  change(ownerId: number, next: (scripts: ScriptSet) => ScriptSet, source?: ChangeSource): Promise<void>;
+  /** For `entered`, see redirect-marks.ts. Problem('MailboxNotFound'), and what `next` throws. */
+  change(
+    ownerId: number,
+    next: (scripts: ScriptSet) => ScriptSet,
+    source?: ChangeSource,
+    entered?: readonly string[],
+  ): Promise<void>;
+  /** Tells the reviewer of all mailboxes with an active script, and from then on of changes. */
+  reviewWith(reviewer: RedirectReviewer): void;
   /** Whether scripts may redirect to other domains: those of this mailbox, or of all that have no setting for it. */
   redirectsOutside(ownerId: number): boolean;
   setRedirectsOutside(isAllowed: boolean): Promise<void>;
@@ -52,6 +69,7 @@ export class StoredScripts implements Scripts {
   #cachedCharacters = 0;
   #knownOrganisation: Organisation | undefined;
   readonly #turns = new Mutex();
+  reviewer: RedirectReviewer | undefined;
 
   constructor(port: ChangePort) {
     this.#port = port;
@@ -66,13 +84,29 @@ export class StoredScripts implements Scripts {
     return ownerId === ALL_MAILBOXES ? this.#organisation.scripts : this.#port.state().queries.rules.scriptsOf(ownerId);
   }
 
-  change(ownerId: number, next: (scripts: ScriptSet) => ScriptSet, source?: ChangeSource): Promise<void> {
-    return this.#record((state) => {
-      const wanted = next(this.of(ownerId)).toSorted((one, other) => (one.name < other.name ? -1 : 1));
+  async change(
+    ownerId: number,
+    next: (scripts: ScriptSet) => ScriptSet,
+    source?: ChangeSource,
+    entered: readonly string[] = [],
+  ): Promise<void> {
+    await this.#record((state) => {
+      const before = this.of(ownerId);
+      const wanted = next(before).toSorted((one, other) => (one.name < other.name ? -1 : 1));
       if (ownerId === ALL_MAILBOXES) return planSetting(state, SCRIPTS_SETTING, Buffer.from(JSON.stringify(wanted)));
       quotaOf(state, ownerId); // Problem('MailboxNotFound')
-      return planScripts(state, ownerId, wanted);
+      const facts = planScripts(state, ownerId, wanted);
+      if (facts.length + entered.length === 0) return [];
+      const change = { before, after: wanted, global: this.#organisation.scripts, source, entered };
+      return [...facts, ...planRedirectMarks(state, ownerId, change)];
     }, source);
+    // An address can change hands at any moment.
+    if (ownerId !== ALL_MAILBOXES) await this.reviewer?.bindTargets(ownerId);
+  }
+
+  reviewWith(reviewer: RedirectReviewer): void {
+    this.reviewer = reviewer;
+    for (const id of this.#port.state().queries.rules.owners()) reviewer.note(id);
   }
 
   redirectsOutside(ownerId: number): boolean {
@@ -104,6 +138,9 @@ export class StoredScripts implements Scripts {
   note(facts: readonly Fact[]): void {
     for (const fact of facts) {
       if (fact.type === 'ScriptsChanged') this.#forget(fact.mailboxId);
+      const mayNeedReview =
+        fact.type === 'ScriptsChanged' || fact.type === 'MailboxNamed' || fact.type === 'IdentityBound';
+      if (mayNeedReview && this.reviewer && this.#find(fact.mailboxId, undefined)) this.reviewer.note(fact.mailboxId);
       if (fact.type !== 'SendingSet') continue;
       this.#knownOrganisation = undefined;
       this.#forget(ALL_MAILBOXES);
@@ -166,7 +203,7 @@ export function planScripts(
 }
 
 /** The values are not validated again, because the store's checksums protect them. */
-function readOrganisation(state: PlanContext): Organisation {
+export function readOrganisation(state: PlanContext): Organisation {
   const settings = settingsOf(state);
   const read = (start: string): unknown[] =>
     settings.filter(({ name }) => name.startsWith(start)).map(({ value }): unknown => JSON.parse(value.toString()));

@@ -25,6 +25,7 @@ import { RepliesView } from './views/replies.tsx';
 import { RulesView } from './views/rules.tsx';
 import { SecondFactorView } from './views/second-factor.tsx';
 import { SendersView } from './views/senders.tsx';
+import { SuspendedAccess } from './views/suspended.tsx';
 
 const views = new Map<string, FunctionComponent<{ mailbox: Mailbox }>>([
   ['appearance', AppearanceView],
@@ -113,6 +114,7 @@ export function Settings({ mailbox, mailViews }: SettingsProps) {
       </header>
       <Menu sections={menuOf(mailViews !== undefined)} page={name} address={address} />
       <main>
+        <SuspendedAccess mailbox={mailbox} />
         <View key={count} mailbox={mailbox} />
       </main>
     </div>

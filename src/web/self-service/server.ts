@@ -20,6 +20,7 @@ export type Question =
   | 'deleted'
   | 'app-passwords'
   | 'passkeys'
+  | 'suspended'
   | 'second-factor'
   | 'sessions'
   | 'logins';

@@ -70,6 +70,9 @@ export interface Change {
   readonly clear: () => void;
 }
 
+/** Fires `done` after each change that a view has made. */
+export const changeEvents = new EventTarget();
+
 /** `after` also runs after a failed change, because during a failover it may still have been applied. */
 export function useChange(after?: () => Promise<void>): Change {
   const idle = { isBusy: false, fault: '', done: '' };
@@ -78,6 +81,7 @@ export function useChange(after?: () => Promise<void>): Change {
     setState({ ...idle, isBusy: true });
     try {
       const done = await work();
+      changeEvents.dispatchEvent(new Event('done'));
       await after?.();
       setState({ ...idle, done });
     } catch (error) {

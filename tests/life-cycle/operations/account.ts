@@ -52,7 +52,10 @@ export const unlock = onMailbox(3, locked, () => async (scene, { caller, Identit
 export const convertToShared = onMailbox(2, anyMailbox, () => async (scene, { caller, Identity }, mailbox) => {
   await scene.run(caller, 'Set-Mailbox', { Identity, Type: 'Shared' }, mailbox !== undefined);
   if (mailbox === undefined) return;
+  if (!mailbox.isShared) mailbox.suspendForwarding();
   mailbox.isConverted ||= !mailbox.isShared;
+  mailbox.directoryState = undefined;
+  mailbox.ownAppPasswords.clear();
   Object.assign(mailbox, { isShared: true, password: undefined, appPasswords: [], recoveryCodes: undefined });
 });
 
@@ -88,6 +91,9 @@ export const revokeAccess = onMailbox(1, anyMailbox, () => async (scene, { calle
   mailbox.sharees.clear();
   mailbox.blockedSenders.clear();
   mailbox.script = undefined;
+  mailbox.ownForwarding = undefined;
+  mailbox.ownAppPasswords.clear();
+  for (const each of scene.model.submissions) each.isRevoked ||= each.submitter === mailbox;
 });
 
 export const setQuota = onMailbox(1, anyMailbox, (dice) => {

@@ -12,7 +12,7 @@ export const holdSpam: Operation = {
     return async (scene) => {
       const { world, model } = scene;
       const [to, mailbox] = [model.ownerOf(address), model.find(OPERATOR, keeper, 'mailbox')];
-      if (to === undefined || mailbox === undefined || model.queued !== undefined) return;
+      if (to === undefined || mailbox === undefined || model.queued !== undefined || 'customers' in world.site) return;
       if (model.quarantineMailbox === undefined)
         await scene.run(
           OPERATOR,

@@ -7,8 +7,9 @@ import { anyMailbox, onMailbox } from './account.ts';
 
 const SECRET = 'HOLDFAST'.repeat(4);
 
-function mayLogIn({ isLive, lockedBy, password }: Recipient): boolean {
-  return isLive && lockedBy === undefined && password !== undefined;
+/** A directory user's session follows the directory only within a minute, so the model keeps none. */
+function mayLogIn({ isLive, lockedBy, password, directoryState }: Recipient): boolean {
+  return isLive && lockedBy === undefined && password !== undefined && directoryState === undefined;
 }
 
 /** A user with a second factor spends a recovery code. Undefined if the model allows no login. */

@@ -46,10 +46,16 @@ export function answerWith(outcome: 'refused' | 'delivered'): Step {
     await world.deliverWaitingMail();
     world.frontEnd.partnerOutcome = 'deferred';
     const left = new Set(world.frontEnd.left.get(PARTNER)?.map(subjectOf));
-    for (const { subject, submitter, sender } of model.submissions) {
-      const [hasLeft, isHeld] = [left.has(subject), submitter.lockedBy !== undefined || submitter.isPurged];
+    for (const { subject, submitter, sender, isRevoked } of model.submissions) {
+      const [hasLeft, isHeld] = [
+        left.has(subject),
+        submitter.lockedBy !== undefined || submitter.isPurged || isRevoked,
+      ];
       if (hasLeft && isHeld)
-        throw new Mismatch('held mail', `${subject} has left, although ${submitter.label} is locked or purged`);
+        throw new Mismatch(
+          'held mail',
+          `${subject} has left, although ${submitter.label} is locked, purged or revoked`,
+        );
       if (!hasLeft && !isHeld) throw new Mismatch('held mail', `${subject} is held without a lock`);
       if (hasLeft && outcome === 'refused')
         model.whileOpen(

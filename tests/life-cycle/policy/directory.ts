@@ -11,16 +11,31 @@ export function directoryOf(model: Model): UserDirectory {
     );
     return entries.find(({ addresses }) => addresses.includes(wanted));
   };
+  const accountOf = (address: string) => {
+    const { label: id = '', guid: identity, addresses = [], directoryState, password } = model.ownerOf(address) ?? {};
+    return { person: { id, identity, addresses, displayName: '' }, directoryState, password };
+  };
+  const enabled = (address: string) => {
+    const { person, directoryState } = accountOf(address);
+    return directoryState === 'enabled' ? person : undefined;
+  };
   return {
     resolve: async (address) => {
       const person = find(address);
       return person && { kind: 'person', person };
     },
     ownerOf: async (address) => {
-      const person = find(address);
-      return person && { identity: undefined, person };
+      const account = accountOf(address);
+      const person = account.directoryState === undefined ? find(address) : account.person;
+      return person && { identity: person.identity, person };
     },
-    verify: async () => undefined,
+    verify: async ({ address }, password) =>
+      accountOf(address).directoryState && ((password === accountOf(address).password && enabled(address)) || 'wrong'),
+    findEnabled: async ({ address }) => enabled(address),
+    isDisabled: async (identity) =>
+      model.isDirectoryAway
+        ? undefined
+        : model.live.find(({ guid }) => guid === identity)?.directoryState !== 'enabled',
   };
 }
 

@@ -9,7 +9,9 @@ import { publishedPolicy } from '../../../src/cluster/register/configuration/org
 import { Authenticator } from '../../../src/directory/login/authentication.ts';
 import type { LoginResult } from '../../../src/directory/login/login-result.ts';
 import { PasswordCheck } from '../../../src/directory/login/password-check.ts';
+import type { OwnMailbox } from '../../../src/directory/own-mailbox.ts';
 import { WebSessions } from '../../../src/directory/sign-in/web-sessions.ts';
+import type { UserDirectory } from '../../../src/directory/user-directory/user-directory.ts';
 import { MemoryDisk } from '../../../src/log/testing/memory-disk.ts';
 import { TransactionLog } from '../../../src/log/transaction-log.ts';
 import type { AttemptResult } from '../../../src/mail/transit/outgoing/outgoing.ts';
@@ -21,6 +23,7 @@ import { HubCore, type HubStorageGroup } from '../../../src/transport/hub-core.t
 import { SmtpListener } from '../../../src/transport/reception/smtp-listener.ts';
 import type { SpamVerdict } from '../../../src/transport/reception/spam-filter.ts';
 import type { OutgoingJob } from '../../../src/transport/sending/outgoing-job.ts';
+import { sessionUserOf } from '../../../src/web/server/self-service/session-user.ts';
 import type { Cluster } from './cluster.ts';
 import { BULK, CUSTOMERS, PARTNER, SPAMMER, STORAGE_GROUPS } from './names.ts';
 import { replace, type Undo } from './replace.ts';
@@ -53,19 +56,28 @@ export class FrontEnd {
   readonly #clock: Clock;
   readonly #random = new SeededRandom(3);
   readonly #authenticator: Authenticator;
+  #people: HubOptions['people'];
   #listeners: readonly SmtpListener[] = [];
   #clients = 0;
 
   constructor(cluster: Cluster, clock: Clock) {
     this.#cluster = cluster;
     this.#clock = clock;
-    this.#authenticator = new Authenticator({ finders: cluster.finders, clock, random: this.#random, logger });
+    const directory: UserDirectory = {
+      resolve: async () => undefined,
+      ownerOf: async (address) => await this.#people?.ownerOf?.(address),
+      verify: async (names, password) => await this.#people?.verify(names, password),
+      findEnabled: async (names) => await this.#people?.findEnabled?.(names),
+    };
+    const people = { directory, acceptedDomains: CUSTOMERS };
+    this.#authenticator = new Authenticator({ finders: cluster.finders, people, clock, random: this.#random, logger });
     const accountPolicy = () => ({ ...defaultAccountPolicy, ...cluster.document().accountPolicy });
     const parts = { finders: cluster.finders, authenticator: this.#authenticator, clock, random: this.#random };
     this.webSessions = new WebSessions({ ...parts, accountPolicy });
   }
 
   async start(overrides: Partial<HubOptions>): Promise<void> {
+    this.#people = overrides.people;
     const options: HubOptions = {
       storageGroups: await Promise.all(STORAGE_GROUPS.map((name) => this.#wayTo(name))),
       acceptedDomains: CUSTOMERS,
@@ -119,8 +131,14 @@ export class FrontEnd {
     const remoteAddress = this.#newAddress();
     const login = await this.#authenticator.verify({ user, password, remoteAddress, isForPage: true });
     const [account] = login.outcome === 'ok' ? this.#authenticator.heldBy(login) : [];
-    const origin = { method: 'password', proof: '', isVerified: false, remoteAddress } as const;
+    const origin = { method: 'password', proof: { user, password }, isVerified: false, remoteAddress } as const;
     return account && (await this.webSessions.begin(account, origin));
+  }
+
+  /** The requests of the settings page, in a new session. Undefined: the password is refused. */
+  async openSettings(user: string, password: string): Promise<OwnMailbox | undefined> {
+    const login = await this.logInToPage(user, password);
+    return login && (await sessionUserOf(this.webSessions, login.token, this.#newAddress()))?.mailbox;
   }
 
   useWebSession(token: string) {

@@ -81,6 +81,11 @@ export class World {
     this.cluster.customers = () => customersOf(this.cluster.document());
   }
 
+  /** Until then the copies' mail service knows no customers, and any mailbox may hold the spam quarantine. */
+  showCustomersToCopies(): void {
+    Object.assign(this.site, { customers: () => this.cluster.customers() });
+  }
+
   /** `caller`: OPERATOR, HELP_DESK, or the domain of a customer. */
   async execute(caller: string, command: string, parameters: Record<string, unknown> = {}): Promise<readonly Row[]> {
     this.cluster.caller = { name: caller, domains: ADMINISTRATORS[caller]?.domains };

@@ -1,10 +1,9 @@
 /** Remove-Message: deletes a queued outgoing message, or all those of a sender. */
 import { z } from 'zod';
-import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { senderOrDomain } from '../../parameters/search-parameters.ts';
 import { messageIdentity } from '../mailflow-parameters.ts';
-import { changeMessages } from '../outgoing-mail.ts';
+import { changeMessages, describeSelection, selectionOf } from '../outgoing-mail.ts';
 
 export const removeMessage = declareCommand({
   name: 'Remove-Message',
@@ -20,7 +19,7 @@ export const removeMessage = declareCommand({
   aliases: { From: 'Sender' },
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
-  change: { asks: true, describe: ({ Identity: identity, Sender: sender }) => `Remove ${selected(identity, sender)}` },
+  change: { asks: true, describe: (given) => `Remove ${describeSelection('remove', given)}` },
   columns: [{ name: 'Removed', type: 'number', description: 'With -Sender: how many messages were deleted.' }],
   examples: [
     {
@@ -32,20 +31,8 @@ export const removeMessage = declareCommand({
       what: 'Deletes the spam that a compromised account has queued.',
     },
   ],
-  handler: async (context, { Identity: messageId, Sender: sender, WithNDR: isReturned }) => {
-    mustSelect(messageId ?? sender);
-    const selection = { domain: null, messageId: messageId ?? null, ...(sender !== undefined && { from: sender }) };
-    const removed = await changeMessages(context, selection, isReturned ? 'return' : 'remove');
-    return sender === undefined ? [] : [{ Removed: removed }];
+  handler: async (context, given) => {
+    const removed = await changeMessages(context, selectionOf('remove', given), given.WithNDR ? 'return' : 'remove');
+    return given.Sender === undefined ? [] : [{ Removed: removed }];
   },
 });
-
-function selected(messageId: string | undefined, sender: string | undefined): string {
-  mustSelect(messageId ?? sender);
-  return messageId === undefined ? `all queued messages from ${sender}` : `message ${messageId}`;
-}
-
-function mustSelect(selector: string | undefined): void {
-  if (selector === undefined)
-    throw new Problem('ParameterInvalid', 'Cannot remove messages: none is selected. Give -Identity or -Sender.');
-}

@@ -70,7 +70,7 @@ export const accessEntryColumns: readonly Column[] = [
     name: 'SuspendedBy',
     type: 'text',
     description:
-      "Why it has no effect at present: AccountDisabled, ExternalRedirect, CalendarPublishingEnabled, or StorageGroup if the user of a folder right is not in the folder's. Otherwise null.",
+      "Why it has no effect at present: PasswordReset, Conversion, DisabledInDirectory, AccountDisabled, ExternalRedirect, CalendarPublishingEnabled, or StorageGroup if the user of a folder right is not in the folder's. Otherwise null.",
   },
   { name: 'Since', type: 'time', description: 'When the credential was created or the session began.' },
   {
@@ -81,6 +81,9 @@ export const accessEntryColumns: readonly Column[] = [
 ];
 
 const settingNames = {
+  reset: 'PasswordReset',
+  conversion: 'Conversion',
+  directory: 'DisabledInDirectory',
   lock: 'AccountDisabled',
   policy: 'ExternalRedirect',
   absence: 'StorageGroup',
@@ -89,13 +92,14 @@ const settingNames = {
 
 /** `user`: the address of the mailbox that was asked about. */
 export function accessEntryRow(entry: AccessEntry, user = entry.mailbox): Row {
+  const cause = entry.suspension ?? entry.suspendedBy;
   return {
     Identity: user || null,
     Type: entry.type,
     Name: printable(entry.name),
     Details: printable(entry.details ?? ''),
     External: entry.isExternal ?? null,
-    SuspendedBy: entry.suspendedBy === undefined ? null : settingNames[entry.suspendedBy],
+    SuspendedBy: cause === undefined ? null : settingNames[cause],
     Since: isoTime(entry.sinceMs ?? null),
     EndWith: endingOf(entry, user),
   };

@@ -45,6 +45,20 @@ const suspensions = {
   policy: ', except while external redirects are forbidden',
 };
 
+const storedSuspensions = {
+  reset: 'until the user confirms them in the settings, or you run Resume-MailboxAccess',
+  conversion: 'until you run Resume-MailboxAccess',
+  directory: 'while the account is disabled in the directory',
+};
+const subjects: typeof sentences = {
+  AppPassword: (mailbox, names) => `the app passwords of ${mailbox} (${names})`,
+  Passkey: (mailbox, names) => `the passkeys of ${mailbox} (${names})`,
+  UserForwarding: (mailbox, names) => `the user's own forwardings of ${mailbox} to ${names}`,
+  Redirect: (mailbox, names) => `the redirects of ${mailbox} to ${names}`,
+  Notification: (mailbox, names) => `the notifications of ${mailbox} to ${names}`,
+  DelegatedRule: (mailbox, names) => `the rules of ${mailbox} that send mail to ${names}`,
+};
+
 const credentials: readonly AccessType[] = ['AppPassword', 'Passkey', 'OpenIdLink'];
 const userForwardings: readonly AccessType[] = ['UserForwarding', 'Redirect', 'Notification'];
 const rules: readonly AccessType[] = [...userForwardings, 'AutoReply'];
@@ -98,18 +112,22 @@ export async function warnOfFormerDelegate(
 }
 
 function warn(context: AdminContext, { mailbox: { address } }: FoundMailbox, entries: readonly AccessEntry[]): void {
-  const alike = Map.groupBy(inListingOrder(entries), ({ type, mailbox, suspendedBy, includedScript }) =>
-    JSON.stringify([type, mailbox, suspendedBy, includedScript]),
+  const alike = Map.groupBy(inListingOrder(entries), ({ type, mailbox, suspendedBy, suspension, includedScript }) =>
+    JSON.stringify([type, mailbox, suspension ?? suspendedBy, includedScript]),
   );
   for (const group of alike.values()) {
     const [first] = group;
     if (first === undefined) continue;
-    const state = sentences[first.type]?.(first.mailbox, namesOf(group));
-    const suspension = first.suspendedBy === undefined || first.mayShare ? '' : suspensions[first.suspendedBy];
     const ending = endingOf(group.length > 1 ? { ...first, name: 'USER' } : first, address);
-    const next = ending === null ? '' : `. To end that, run ${ending}`;
-    context.reportProgress(printable(`Warning: ${state}${suspension}${next}`));
+    const next = ending === null ? '' : `. To end ${first.suspension ? 'them for good' : 'that'}, run ${ending}`;
+    context.reportProgress(printable(`Warning: ${stateOf(first, namesOf(group))}${next}`));
   }
+}
+
+function stateOf({ type, mailbox, suspension, suspendedBy, mayShare }: AccessEntry, names: string): string {
+  if (suspension !== undefined)
+    return `${subjects[type]?.(mailbox, names)} are suspended ${storedSuspensions[suspension]}`;
+  return `${sentences[type]?.(mailbox, names)}${suspendedBy === undefined || mayShare ? '' : suspensions[suspendedBy]}`;
 }
 
 function namesOf(entries: readonly AccessEntry[]): string {

@@ -92,7 +92,7 @@ test('passkeys: listed and revoked by the help desk, and a new password warns of
   await assert.rejects(run('Remove-Passkey', { Identity: 'anna', Name: 'phone' }), { code: 'PasskeyNotFound' });
   await assert.rejects(run('Remove-Passkey', { Identity: 'anna' }), { code: 'ParameterInvalid' });
   await run('Set-Mailbox', { Identity: ANNA, Password: 'another' });
-  assert.match(warnings.join(), /passkeys of anna@example.test stay valid \(Laptop, Tablet\)/);
+  assert.match(warnings.join(), /passkeys of anna@example.test \(Laptop, Tablet\) are suspended/);
   await run('Remove-Passkey', { Identity: 'anna', All: true });
   assert.deepEqual(await names(), []);
 });

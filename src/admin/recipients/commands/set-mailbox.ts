@@ -34,7 +34,7 @@ export const setMailbox = declareCommand({
   name: 'Set-Mailbox',
   synopsis: "Sets a user's name, aliases, forwarding and quota; resets the password; locks the account.",
   description:
-    "Omitted settings are unchanged. If one parameter is refused, nothing is changed. Every address of the mailbox receives mail and works as a login. For quotas, default reverts to the storage group's setting (Set-MailboxDatabase). Over quota, incoming mail is refused with 452 4.2.2, and APPEND and COPY with OVERQUOTA. Deleted items do not count.",
+    "Omitted settings are unchanged. If one parameter is refused, nothing is changed. A new password suspends the app passwords, passkeys and external forwardings that the user has made in the last 30 days, until she confirms them. Every address of the mailbox receives mail and works as a login. For quotas, default reverts to the storage group's setting (Set-MailboxDatabase). Over quota, incoming mail is refused with 452 4.2.2, and APPEND and COPY with OVERQUOTA. Deleted items do not count.",
   parameters: () =>
     z.strictObject({
       Identity: mailboxIdentity,
@@ -58,7 +58,7 @@ export const setMailbox = declareCommand({
       Type: z
         .enum(['Regular', 'Shared', 'Room'])
         .describe(
-          'Converts the mailbox. A shared one or a room loses its password and app passwords, and nobody logs in as it. Its private events stay hidden from its delegates. A former room loses the age limit of 30 days that rooms get.',
+          'Converts the mailbox. A shared one or a room loses its password and app passwords, and nobody logs in as it. Its private events stay hidden from its delegates, and the external forwardings of its user are suspended. A former room loses the age limit of 30 days that rooms get.',
         )
         .optional(),
       Password: password.optional(),

@@ -4,6 +4,7 @@ import { canonicalAddress } from '../../../mail/address.ts';
 import { passwordLength } from '../../../settings/account-policy.ts';
 import type { AdminContext } from '../../context.ts';
 import type { StorageGroup } from '../../objects.ts';
+import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
 import type { ListedMailbox } from '../mailboxes.ts';
 import { minPasswordLength } from '../sign-in/minimum-length.ts';
 import { type ListedUser, refuseUserList } from './user-list.ts';
@@ -43,7 +44,9 @@ export async function updatePasswords(context: AdminContext, listed: readonly Li
     if (canonicalAddress(known.address) !== canonicalAddress(person.address)) continue;
     const credential = await context.loginCredential(person.password);
     const request = { guid: known.guid, address: known.address, credential };
-    if ((await context.askActiveCopy(group.name, recipientMethods.importCredential, request)).isSet) updated += 1;
+    const { isSet, hasSuspended } = await context.askActiveCopy(group.name, recipientMethods.importCredential, request);
+    if (isSet) updated += 1;
+    if (hasSuspended) await warnOfRemainingAccess(context, { group, mailbox: known }, accessAfter.accountChange);
   }
   context.reportProgress(`Passwords of existing mailboxes that were updated: ${updated}`);
 }

@@ -25,6 +25,8 @@ export interface OutgoingRecipient {
   readonly isStopped?: true;
   /** The GUID of the mailbox whose script has queued the redirect or reply. */
   readonly ruleOwner?: string;
+  /** It was waiting when its account's access was revoked, and is held until an administrator releases it. */
+  readonly isRevoked?: true;
   /** A redirect that no user's script has sent to another domain. Sending limits do not stop it. */
   readonly isUncounted?: true;
   /**

@@ -188,7 +188,7 @@ export function sessionOf(store: CopyStore, { guid, hash }: { readonly guid: str
 }
 
 function hasCredential(store: CopyStore, mailbox: Mailbox, { method, proof }: { method: string; proof: string }) {
-  if (method === 'passkey') return store.recipients.access.passkeys(mailbox.id).some(({ id }) => id === proof);
+  if (method === 'passkey') return store.recipients.access.validPasskeys(mailbox.id).some(({ id }) => id === proof);
   return method !== 'provider' || linkedProvider(store, mailbox)?.generation === proof;
 }
 

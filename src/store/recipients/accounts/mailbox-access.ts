@@ -19,6 +19,7 @@ import { refuseExpected } from '../address-claims.ts';
 import type { AppPassword, Passkey } from './access-facts.ts';
 import { hashOfAppPassword, newAppPassword } from './app-password-text.ts';
 import { planEndOfSessions } from './plan-account.ts';
+import { planCredentialMark, unsuspended } from './suspensions.ts';
 
 /** Changes throw Problem('MailboxNotFound'), and the Problems that their comments list. */
 export interface MailboxAccess {
@@ -46,6 +47,9 @@ export interface MailboxAccess {
   representedBy(guids: readonly string[]): readonly number[];
 
   appPasswords(mailboxId: number): readonly AppPassword[];
+  /** Both leave out the suspended ones (suspensions.ts). */
+  validAppPasswords(mailboxId: number): readonly AppPassword[];
+  validPasskeys(mailboxId: number): readonly Passkey[];
   /**
    * `password` cannot be shown again, because only its hash is stored.
    * Problem('MailboxIsShared' | 'AppPasswordNameInvalid' | 'AppPasswordExists' | 'TooManyAppPasswords')
@@ -137,6 +141,14 @@ export class StoredAccess implements MailboxAccess {
     return this.#rows.appPasswordsOf(mailboxId);
   }
 
+  validAppPasswords(mailboxId: number): readonly AppPassword[] {
+    return unsuspended(this.#port.state(), mailboxId, 'AppPassword', this.appPasswords(mailboxId));
+  }
+
+  validPasskeys(mailboxId: number): readonly Passkey[] {
+    return unsuspended(this.#port.state(), mailboxId, 'Passkey', this.passkeys(mailboxId));
+  }
+
   async addAppPassword(
     mailboxId: number,
     name: string,
@@ -147,9 +159,10 @@ export class StoredAccess implements MailboxAccess {
     const added = { name: name.trim(), hash, createdMs: Math.floor(this.#port.state().wallMs) };
     await this.#change(
       mailboxId,
-      (_state, mailbox) => {
+      (state, mailbox) => {
         this.#checkNew(mailbox, added.name);
-        return [{ type: 'AppPasswordAdded', mailboxId, ...added }];
+        const mark = planCredentialMark(state, mailboxId, { kind: 'AppPassword', name: added.name }, source);
+        return [...mark, { type: 'AppPasswordAdded', mailboxId, ...added }];
       },
       source,
     );
@@ -172,13 +185,14 @@ export class StoredAccess implements MailboxAccess {
   addPasskey(mailboxId: number, passkey: Omit<Passkey, 'createdMs'>, source?: ChangeSource): Promise<void> {
     return this.#change(
       mailboxId,
-      ({ wallMs }) => {
+      (state) => {
         const name = passkey.name.trim();
         const fault = this.isShared(mailboxId)
           ? 'it is a shared mailbox'
           : passkeyFault(this.passkeys(mailboxId), name);
         if (fault !== undefined) throw new Problem('PasskeyRefused', `Cannot add the passkey: ${fault}.`);
-        return [{ type: 'PasskeyAdded', mailboxId, ...passkey, name, createdMs: Math.floor(wallMs) }];
+        const mark = planCredentialMark(state, mailboxId, { kind: 'Passkey', name }, source);
+        return [...mark, { type: 'PasskeyAdded', mailboxId, ...passkey, name, createdMs: Math.floor(state.wallMs) }];
       },
       source,
     );

@@ -63,7 +63,10 @@ export function QueuePage({ detail }: PageProps) {
         parameters={{ Queue: detail }}
         empty="No mail is queued for this domain."
         columns={['FromAddress', 'Recipients', 'DateReceived', 'NextRetryTime', 'LastError', 'HoldReason']}
-        tasks={(message) => [tasks.deleteMessage(message)]}
+        tasks={(message) => [
+          ...(String(message['HoldReason']).includes('Resume-Message') ? [tasks.releaseMessage(message)] : []),
+          tasks.deleteMessage(message),
+        ]}
       />
     </>
   );

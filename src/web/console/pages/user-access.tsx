@@ -41,6 +41,9 @@ const typeLabels: Readonly<Record<AccessType, string>> = {
 };
 
 const suspensionLabels: Readonly<Record<string, string>> = {
+  PasswordReset: 'Suspended',
+  Conversion: 'Suspended',
+  DisabledInDirectory: 'Disabled in LDAP',
   AccountDisabled: 'Locked',
   ExternalRedirect: 'Forbidden',
   CalendarPublishingEnabled: 'Forbidden',

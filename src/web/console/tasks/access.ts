@@ -40,7 +40,7 @@ export const convertMailbox = (mailbox: Row): Task => ({
   label: isShared(mailbox) ? 'Convert to user mailbox' : 'Convert to shared mailbox',
   intro: isShared(mailbox)
     ? 'Its owner can log in again, once it has a password here or in the LDAP directory.'
-    : 'Its password and app passwords are deleted. Only users with full access can open it.',
+    : 'Its password and app passwords are deleted, and the external forwardings of its user are suspended. Only users with full access can open it.',
   command: 'Set-Mailbox',
   subject: textOf(mailbox['Identity']),
   fixed: { Identity: mailbox['Identity'], Type: isShared(mailbox) ? 'Regular' : 'Shared' },
@@ -103,7 +103,7 @@ export const revokeAppPassword = (appPassword: Row): Task => ({
 export const revokeUserAccess = (user: Row): Task => ({
   label: 'Revoke access',
   intro:
-    "Removes app passwords, passkeys, the second factor and folder rights, blocks a linked OpenID account, closes sessions, and turns off the user's own forwarding, rules and automatic replies. Scripts are kept. The password and what administrators have granted stay.",
+    "Removes app passwords, passkeys, the second factor and folder rights, blocks a linked OpenID account, closes sessions, and turns off the user's own forwarding, rules and automatic replies. Queued mail is held, and scripts are kept. The password and what administrators have granted stay.",
   command: 'Revoke-MailboxAccess',
   ...onObject(user),
   submit: 'Revoke',

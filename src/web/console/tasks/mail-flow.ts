@@ -49,6 +49,16 @@ export const deleteMessage = (message: Row): Task => ({
   done: 'Message deleted.',
 });
 
+export const releaseMessage = (message: Row): Task => ({
+  label: 'Release',
+  title: 'Release message',
+  intro: 'The message was queued when the access to its account was revoked. An intruder may have written it.',
+  command: 'Resume-Message',
+  ...onObject(message),
+  submit: 'Release',
+  done: 'Message released.',
+});
+
 export const deleteBySender = (): Task => ({
   label: 'Delete by sender',
   intro:

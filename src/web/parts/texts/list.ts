@@ -71,6 +71,10 @@ export const t = defineTexts({
   done: ['Done', 'Fertig'],
 
   banners: ['What happens to new mail', 'Was mit neuen E-Mails geschieht'],
+  accessSuspended: [
+    'App passwords, passkeys or forwardings are suspended until you confirm them.',
+    'App-Passwörter, Passkeys oder Weiterleitungen sind bis zu Ihrer Bestätigung ausgesetzt.',
+  ],
   repliesOn: ['Automatic replies are on.', 'Automatische Antworten sind aktiv.'],
   repliesOnUntil: [
     (time: string) => `Automatic replies are on until ${time}.`,

@@ -9,6 +9,7 @@ import { readPastedEntries } from '../../../admin/policy/pasted-entries.ts';
 import { recentLogins } from '../../../admin/recipients/sign-in/login-methods.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import { count, list, text } from '../../../base/wire/schemas.ts';
+import { suspendedAccess } from '../../../copy-api/accounts/access-methods.ts';
 import { ownerMethods as methods } from '../../../copy-api/accounts/owner-methods.ts';
 import { signInMethods } from '../../../copy-api/accounts/sign-in-methods.ts';
 import { appToken } from '../../../directory/sign-in/tokens.ts';
@@ -163,6 +164,19 @@ const accountActions = {
         if (!isProblem(error)) throw error;
         return { session: '' }; // The change has still been applied.
       });
+  }),
+
+  suspended: action({}, ({ mailbox }) =>
+    mailbox.read(methods.suspended, {}).catch((error: unknown) => {
+      // A copy of the last release suspends nothing.
+      if (!isProblem(error, 'UnknownMethod')) throw error;
+      return [];
+    }),
+  ),
+  'confirm-access': action({ ...suspendedAccess, ...confirmation }, async (visit, { password, ...given }) => {
+    await confirm(visit, password);
+    await visit.mailbox.change(methods.confirm, given);
+    visit.log('suspended access was confirmed', { kind: given.kind, access: given.name });
   }),
 
   'app-passwords': action({}, ({ mailbox }) => mailbox.read(methods.appPasswords, {})),

@@ -63,6 +63,7 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     'change-password': { current: PASSWORD, next: PASSWORD.repeat(2) },
     'add-app-password': { name: 'Phone' },
     'remove-app-password': { name: 'private' },
+    'confirm-access': { kind: 'AppPassword', name: 'private' },
     'add-passkey': { ticket: '', response: {}, name: 'Key' },
     'remove-passkey': { name: 'private' },
     'add-second-factor': { secret: 'A'.repeat(32), code: '' },

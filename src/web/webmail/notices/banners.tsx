@@ -1,4 +1,4 @@
-/** The banners that remind the user of automatic replies and a forwarding while they are on. */
+/** The banners that remind the user of automatic replies, a forwarding and suspended access. */
 import { useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Icon, type IconName } from '../../parts/icon.tsx';
@@ -14,23 +14,32 @@ import { useNow } from '../ui/use-now.ts';
 import { useRefresh } from '../ui/use-refresh.ts';
 import { isReplying } from './decisions.ts';
 
+interface Known {
+  readonly rules: OutputOf<'rules'>['rules'];
+  readonly forwardedTo: string | null;
+  readonly suspended: OutputOf<'suspended'>;
+}
+
 /** It outlasts the view, so that the list does not jump each time that the user returns to it. */
-const known = new Value<{ rules: OutputOf<'rules'>['rules']; forwardedTo: string | null } | undefined>(undefined);
+const known = new Value<Known | undefined>(undefined);
 
 async function load(): Promise<void> {
   const options = { mayBeSlow: true };
   const { rules } = await callAction('rules', {}, options);
-  known.set({ rules, forwardedTo: (await callAction('mailbox', {}, options)).forwardedTo });
+  const { forwardedTo } = await callAction('mailbox', {}, options);
+  known.set({ rules, forwardedTo, suspended: await callAction('suspended', {}, options) });
 }
 
 export function Banners() {
   useRefresh('HoldfastSettings', load);
   const nowMs = useNow();
-  const { rules, forwardedTo } = useObserved(known).value ?? {};
+  const { rules, forwardedTo, suspended = [] } = useObserved(known).value ?? {};
   if (rules === undefined) return null;
-  const { forwarding } = rules;
+  const isInEffect = (to: string) =>
+    !suspended.some(({ kind, name }) => kind === 'Redirect' && name === to.toLowerCase());
+  const targets = rules.forwarding.isOn ? rules.forwarding.to.filter(isInEffect) : [];
   const replies = isReplying(rules.absence, nowMs);
-  if (!replies && !forwarding.isOn && !forwardedTo) return null;
+  if (!replies && !forwardedTo && targets.length + suspended.length === 0) return null;
   const { untilMs } = rules.absence;
   // The settings are read again, because another device may have changed the texts or the addresses.
   const stopReplies = async () => {
@@ -41,6 +50,7 @@ export function Banners() {
     callAction('set-forwarding', { ...(await callAction('rules', {})).rules.forwarding, isOn: false });
   return (
     <section class="banners" aria-label={t.banners}>
+      {suspended.length > 0 && <Banner icon="shield" href="#overview" text={t.accessSuspended} />}
       {replies && (
         <Banner
           icon="send"
@@ -49,8 +59,8 @@ export function Banners() {
           text={untilMs === null ? t.repliesOn : t.repliesOnUntil(formatDateTime(untilMs))}
         />
       )}
-      {forwarding.isOn && (
-        <Banner icon="forward" href="#forwarding" stop={stopForwarding} text={t.forwarded(forwarding.to.join(', '))} />
+      {targets.length > 0 && (
+        <Banner icon="forward" href="#forwarding" stop={stopForwarding} text={t.forwarded(targets.join(', '))} />
       )}
       {forwardedTo && <Banner icon="forward" href="#forwarding" text={settings.administratorForwards(forwardedTo)} />}
     </section>

@@ -5,14 +5,14 @@
 import * as v from 'valibot';
 import { isProblem, Problem } from '../../../../base/problem.ts';
 import { text } from '../../../../base/wire/schemas.ts';
-import { changePersonal, readPersonal } from '../../../../dav/front/personal-properties.ts';
+import { changePersonal, pictureSenders, readPersonal } from '../../../../dav/front/personal-properties.ts';
 import { MAX_ADDRESS_BYTES } from '../../../../mail/limits.ts';
 import type { Visit } from '../action.ts';
 import { action, davUser } from '../calendar/dav-user.ts';
 
 const sender = v.pipe(text(MAX_ADDRESS_BYTES), v.includes('@'));
 
-const subjectOf = (visit: Visit) => ({ owner: davUser(visit).guid, kind: 'pictures' });
+const subjectOf = (visit: Visit) => pictureSenders(davUser(visit).guid);
 
 export const pictureActions = {
   'picture-senders': action({}, async (visit) => {
