@@ -5,6 +5,7 @@
  *   --sequences N   how many (200)        --from SEED   the first seed (HOLDFAST_SEED, or by the clock; printed)
  *   --failures N    stops after so many (1)
  *   --policy        skips the seeds without a mail policy
+ *   --own-access    skips the seeds in which users make no app passwords and forwardings
  *   --meetings      runs the model of meetings, and not that of accounts
  *   --planted       searches each planted fault instead, and prints its seed and its shortest sequence
  */
@@ -12,7 +13,7 @@ import { parseArgs } from 'node:util';
 import * as meetingFaults from '../tests/life-cycle/meetings/planted-faults.ts';
 import * as meetings from '../tests/life-cycle/meetings/sequence.ts';
 import { findPlanted, plantedFaults } from '../tests/life-cycle/planted-faults.ts';
-import { hasPolicy, printFailure, printSteps, runSeed, shrink } from '../tests/life-cycle/sequence.ts';
+import { hasOwnAccess, hasPolicy, printFailure, printSteps, runSeed, shrink } from '../tests/life-cycle/sequence.ts';
 
 const { values } = parseArgs({
   options: {
@@ -20,6 +21,7 @@ const { values } = parseArgs({
     from: { type: 'string', default: process.env['HOLDFAST_SEED'] ?? String(Math.floor(Date.now() / 1_000)) },
     failures: { type: 'string', default: '1' },
     policy: { type: 'boolean', default: false },
+    'own-access': { type: 'boolean', default: false },
     meetings: { type: 'boolean', default: false },
     planted: { type: 'boolean', default: false },
   },
@@ -45,7 +47,7 @@ async function runSequences(from: number, sequences: number, maxFailures: number
   console.log(`Running ${sequences} sequences from seed ${from}`);
   let [done, failures] = [0, 0];
   for (let seed = from; done < sequences && failures < maxFailures; seed++) {
-    if (values.policy && !hasPolicy(seed)) continue;
+    if ((values.policy && !hasPolicy(seed)) || (values['own-access'] && !hasOwnAccess(seed))) continue;
     done += 1;
     const report = await (values.meetings ? reportOfMeetings : reportOfAccounts)(seed);
     if (report === undefined) continue;

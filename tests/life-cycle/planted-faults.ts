@@ -14,12 +14,15 @@ import { MailboxContext } from '../../src/dav/service/context.ts';
 import { RecipientDirectory } from '../../src/directory/recipients.ts';
 import { type CollectionName, isMailFolder } from '../../src/mail/collection-names.ts';
 import { addressIn } from '../../src/mail/transit/recipient-reference.ts';
+import { HeldMail } from '../../src/mailbox/outbox/held-mail.ts';
+import { RedirectReview } from '../../src/mailbox/redirect-review.ts';
 import { SettingRows } from '../../src/store/mailbox-settings/setting-rows.ts';
+import { StoredAccess } from '../../src/store/recipients/accounts/mailbox-access.ts';
 import { RecipientTables } from '../../src/store/recipients/recipient-tables.ts';
 import { HubCore } from '../../src/transport/hub-core.ts';
 import { policyFaults } from './policy/planted-faults.ts';
 import type { Mismatch } from './scene.ts';
-import { type Failure, hasPolicy, type Plant, runSeed } from './sequence.ts';
+import { type Failure, hasOwnAccess, hasPolicy, type Plant, runSeed } from './sequence.ts';
 import { Cluster } from './world/cluster.ts';
 import { HostedGroup } from './world/hosted-group.ts';
 import { SECOND } from './world/names.ts';
@@ -35,6 +38,33 @@ export interface PlantedFault {
 }
 
 export const SEARCHED_SEEDS = 500;
+
+const ownAccessFaults: readonly PlantedFault[] = [
+  {
+    name: 'a suspended app password logs in',
+    breaks: ['reads'],
+    seed: 1000,
+    plant: () => [replace(StoredAccess.prototype, 'validAppPasswords', () => StoredAccess.prototype.appPasswords)],
+  },
+  {
+    name: "a user's forwarding follows the address",
+    breaks: ['receives'],
+    seed: 1035,
+    plant: () => [replace(RedirectReview.prototype, 'bindTargets', () => async () => undefined)],
+  },
+  {
+    name: 'the directory is not asked about a user who forwards',
+    breaks: ['receives'],
+    seed: 1014,
+    plant: () => [replace(RedirectReview.prototype, 'checkAccount', () => async () => undefined)],
+  },
+  {
+    name: 'an unlock sends revoked mail',
+    breaks: ['held mail'],
+    seed: 1170,
+    plant: () => [replace(HeldMail.prototype, 'revoked', () => (_id, message) => message)],
+  },
+];
 
 export const plantedFaults: readonly PlantedFault[] = [
   { name: 'members are stored by address', breaks: ['receives'], seed: 6, plant: () => [targetsByAddress('group')] },
@@ -101,7 +131,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'sending on behalf passes for Send As',
     breaks: ['sends'],
-    seed: 4,
+    seed: 226,
     plant: () => [
       replace(
         HubCore.prototype,
@@ -169,7 +199,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a move leaves a kind of data behind',
     breaks: ['listing', 'reads'],
-    seed: 40,
+    seed: 57,
     plant: () => [
       intercept(moveMethods.describeMailbox, async (request, ask) => {
         const description = await ask(moveMethods.describeMailbox, request);
@@ -231,6 +261,7 @@ export const plantedFaults: readonly PlantedFault[] = [
       ),
     ],
   },
+  ...ownAccessFaults,
   ...policyFaults,
 ];
 
@@ -249,6 +280,7 @@ export async function findPlanted(
 ): Promise<{ seed: number; failure: Failure } | undefined> {
   for (let seed = from; seed < from + SEARCHED_SEEDS; seed++) {
     if (policyFaults.includes(fault) && !hasPolicy(seed)) continue;
+    if (ownAccessFaults.includes(fault) && !hasOwnAccess(seed)) continue;
     const failure = await runSeed(seed, fault.plant);
     if (failure !== undefined && fault.breaks.some((rule) => rule === failure.rule) && !(await runUnplanted(seed)))
       return { seed, failure };

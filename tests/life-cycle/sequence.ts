@@ -7,6 +7,7 @@ import { Dice, type Operation, type Step } from './dice.ts';
 import type { Model } from './model.ts';
 import * as operations from './operations/all.ts';
 import { reconnectHub } from './operations/failover.ts';
+import * as ownAccess from './operations/own-access.ts';
 import { answerWith } from './operations/submit.ts';
 import * as policyOperations from './policy/all.ts';
 import { startHosting } from './policy/customer-operations.ts';
@@ -29,9 +30,9 @@ export interface Failure {
 /** Changes the product, and returns how to undo that. */
 export type Plant = () => readonly Undo[];
 
-/** Three of ten sequences have a mail policy. */
+/** Three of ten sequences have a mail policy, and in three others users make access of their own. */
 export function runSeed(seed: number, plant?: Plant): Promise<Failure | undefined> {
-  const planOf = hasPolicy(seed) ? policyPlan : accountPlan;
+  const planOf = hasPolicy(seed) ? policyPlan : hasOwnAccess(seed) ? ownAccessPlan : accountPlan;
   const stepsOf = (model: Model): Iterable<Step> => {
     const dice = new Dice(seed, model);
     return drawSteps(dice, model, planOf(dice));
@@ -41,6 +42,10 @@ export function runSeed(seed: number, plant?: Plant): Promise<Failure | undefine
 
 export function hasPolicy(seed: number): boolean {
   return [2, 3, 8].includes(seed % 10);
+}
+
+export function hasOwnAccess(seed: number): boolean {
+  return [0, 4, 5].includes(seed % 10);
 }
 
 /** Removes steps for as long as the same rule is broken. */
@@ -87,6 +92,25 @@ function accountPlan(dice: Dice): Plan {
   return { urn, opening: [createMailbox, createMailbox, createMailbox, ...references] };
 }
 
+/** About half of the steps make, suspend or confirm access. The others change its mailbox and its targets. */
+function ownAccessPlan(dice: Dice): Plan {
+  const { createMailbox, createGroup, addAlias, remove, rename, removeAlias, revokeAccess, submit } = operations;
+  const { checkOwnForwardings: _, ...own } = ownAccess;
+  const favoured = urnOf(dice, [
+    ...Object.values(own),
+    remove,
+    rename,
+    removeAlias,
+    revokeAccess,
+    operations.convertToShared,
+  ]);
+  const urn = [...urnOf(dice, Object.values(operations)), ...favoured, ...favoured, ...favoured];
+  const extra = dice.oneOf([createGroup, addAlias, submit]);
+  const { joinDirectory, addOwnAppPassword, setOwnForwarding } = own;
+  const made = [dice.oneOf([joinDirectory, addOwnAppPassword]), setOwnForwarding, setOwnForwarding];
+  return { urn, opening: [createMailbox, createMailbox, createMailbox, extra, ...made] };
+}
+
 /**
  * More than half of the steps change the policy or the ways of mail. No customer may have the quarantine mailbox. The
  * model of a hub that is cut off assumes that a storage group serves its own members at once, unlike under a policy.
@@ -122,7 +146,9 @@ async function run(stepsOf: (model: Model) => Iterable<Step>, plant?: Plant): Pr
       steps.push(step);
       const lines = scene.transcript.length;
       await step(scene);
-      if (scene.transcript.length > lines) await (step.changesOnlyPolicy ? checkPolicy : checkAll)(scene, false);
+      if (scene.transcript.length === lines) continue;
+      await (step.changesOnlyPolicy ? checkPolicy : checkAll)(scene, false);
+      if (scene.model.queued === undefined) await ownAccess.checkOwnForwardings(scene);
     }
     for (const step of [reconnectHub, answerWith('refused')]) await step(scene);
     await checkAll(scene, true);
