@@ -38,9 +38,9 @@ export class LineSocket {
   }
 
   /** ConnectionLost when nothing listens, or nothing answers in time. */
-  static open(address: string, port: number, responseTimeoutMs: number): Promise<LineSocket> {
+  static open(address: string, port: number, responseTimeoutMs: number, localAddress?: string): Promise<LineSocket> {
     return new Promise((resolve, reject) => {
-      const socket = connect({ host: address, port });
+      const socket = connect({ host: address, port, ...(localAddress && { localAddress }) });
       const fail = (why: string): void => {
         socket.destroy();
         reject(new ConnectionLost(`Cannot connect to ${address}:${port}: ${why}`));

@@ -66,8 +66,8 @@ export class MailSink {
   }
 
   /** Resolves with the port. */
-  async start(address: '127.0.0.1' | '::1' = '127.0.0.1'): Promise<number> {
-    await new Promise<void>((resolve) => this.#server.listen(0, address, resolve));
+  async start(address = '127.0.0.1', port = 0): Promise<number> {
+    await new Promise<void>((resolve) => this.#server.listen(port, address, resolve));
     return (this.#server.server.address() as AddressInfo).port;
   }
 
