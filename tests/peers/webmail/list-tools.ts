@@ -152,6 +152,7 @@ async function forwardByRule({ page, user, other, check }: Device, demo: Demo): 
   await page.getByLabel('Put the message in').selectOption('A new folder…');
   await page.getByLabel('Folder name').fill('Orders');
   await page.getByLabel('Forward a copy to').fill(other);
+  await page.getByLabel('Your password').fill('demo');
   await check('rule');
   await page.keyboard.press('Enter');
   await page.getByText(`move to Orders, forward to ${other}`).waitFor();
