@@ -23,8 +23,12 @@ async function start(t: TestContext) {
     ...baseEntries(),
     personEntry('anna', {
       objectClass: ['inetOrgPerson', 'extensibleObject'],
-      ...{ title: 'Buyer', ou: 'Einkauf\r\nSüd', o: 'Example', roomNumber: 'B 12' },
-      ...{ telephoneNumber: '+49 30 1', homePhone: '+49 30 2' },
+      title: 'Buyer',
+      ou: 'Einkauf\r\nSüd',
+      o: 'Example',
+      roomNumber: 'B 12',
+      telephoneNumber: '+49 30 1',
+      homePhone: '+49 30 2',
     }),
     personEntry('bo', { title: 'x'.repeat(500) }),
   ]);
