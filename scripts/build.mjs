@@ -149,7 +149,9 @@ const adobeCmaps = {
     build.onLoad({ filter: /./, namespace: 'cmaps' }, ({ path }) => {
       const names = readdirSync(path).filter((name) => name.endsWith('.bcmap'));
       const files = names.sort().map((name) => [name, readFileSync(join(path, name), 'base64')]);
-      return { contents: `/*! ${readFileSync(join(path, 'LICENSE'))} */ export default ${JSON.stringify(files)};` };
+      return {
+        contents: `/*! ${readFileSync(join(path, 'LICENSE'), 'utf8')} */ export default ${JSON.stringify(files)};`,
+      };
     });
   },
 };

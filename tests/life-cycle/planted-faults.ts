@@ -44,7 +44,9 @@ const ownAccessFaults: readonly PlantedFault[] = [
     name: 'a suspended app password logs in',
     breaks: ['reads'],
     seed: 1000,
-    plant: () => [replace(StoredAccess.prototype, 'validAppPasswords', () => StoredAccess.prototype.appPasswords)],
+    plant: () => [
+      replace(StoredAccess.prototype, 'validAppPasswords', () => Reflect.get(StoredAccess.prototype, 'appPasswords')),
+    ],
   },
   {
     name: "a user's forwarding follows the address",

@@ -8,9 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { parseArguments } from '../../src/admin/parameters/arguments.ts';
+import { parametersOf } from '../../src/admin/parameters/parameters.ts';
 import { registry } from '../../src/admin/registry.ts';
 import { isProblem } from '../../src/base/problem.ts';
 import { SeededRandom } from '../../src/base/random.ts';
+import { photoOf } from '../../src/mail/testing/photos.ts';
 import { subCommands } from '../../src/tools/shell/command-line.ts';
 import { Demo } from '../support/demo.ts';
 import { codeLines, documentedCommands } from '../support/documents.ts';
@@ -96,7 +98,9 @@ test('documents: every command: is understood by a cluster', async () => {
   for (const { place, words } of ofCluster) {
     try {
       const command = registry.find(words[0] ?? '');
-      const { parameters } = parseArguments(command, words.slice(1));
+      const parameters = { ...parseArguments(command, words.slice(1)).parameters };
+      // The shell would send the file that the manual names.
+      for (const { name, isPicture } of parametersOf(command)) if (isPicture) parameters[name] = photoOf(1);
       const isHarmless = command.change === undefined;
       if (command.needsCluster)
         await demo.cmdlet(command.name, isHarmless ? parameters : { ...parameters, WhatIf: true });

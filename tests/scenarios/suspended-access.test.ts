@@ -57,7 +57,7 @@ async function start(t: TestContext, people?: UserDirectory) {
     },
     suspended: async () =>
       (await run('Get-MailboxAccess', { Identity: ANNA })).flatMap((row) =>
-        row['SuspendedBy'] ? `${row['Name']} ${row['SuspendedBy']}` : [],
+        row['SuspendedBy'] ? `${String(row['Name'])} ${String(row['SuspendedBy'])}` : [],
       ),
     /** Who gets a new message for Anna, or a notification of it. */
     receivers: async () => {

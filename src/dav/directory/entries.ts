@@ -64,7 +64,7 @@ function textProperties({ company = '', department, title, office, phone, mobile
   };
   return Object.entries(components)
     .filter(([, texts]) => texts.some(Boolean))
-    .map(([head, texts]) => ({ head, value: texts.map((text = '') => escapeText(text)).join(';') }));
+    .map(([head, texts]) => ({ head, value: texts.map((text) => escapeText(text ?? '')).join(';') }));
 }
 
 /** The family name and the given name, of "Berg, Anna" or "Anna Berg". Phones show these instead of FN. */

@@ -86,7 +86,8 @@ export class ProfileImporter {
     if (photos === undefined) return undefined;
     const described = photos.map(describePhoto);
     const usable = described.find((each) => typeof each !== 'string');
-    if (usable === undefined && photos.length > 0) this.#warn(address, `Cannot use the photo: ${described[0]}.`);
+    const [fault] = described;
+    if (usable === undefined && typeof fault === 'string') this.#warn(address, `Cannot use the photo: ${fault}.`);
     this.#seen.set(guid, { version: entry.version, photoTag: usable?.tag });
     return { photo: (usable && photos[described.indexOf(usable)]?.toString('base64')) ?? '', photoTag: usable?.tag };
   }

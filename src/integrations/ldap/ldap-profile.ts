@@ -34,5 +34,5 @@ export function profileIn(entry: Entry): Omit<ProfileEntry, 'readPhotos'> {
 }
 
 export function photosIn(entry: Entry | undefined): readonly Buffer[] {
-  return photoAttributes.flatMap((name) => [entry?.[name]].flat().filter(Buffer.isBuffer));
+  return photoAttributes.flatMap((name) => [entry?.[name]].flat().filter((value) => Buffer.isBuffer(value)));
 }

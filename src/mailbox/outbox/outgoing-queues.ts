@@ -142,7 +142,7 @@ export class OutgoingQueues {
   resume(selection: Selection): Promise<number> {
     return this.#changeAll(selection, (message) => {
       if (!message.recipients.some(({ isRevoked }) => isRevoked)) return message;
-      const recipients = message.recipients.map(({ isRevoked: _, ...recipient }) => recipient);
+      const recipients = message.recipients.map(({ isRevoked: _isRevoked, ...recipient }) => recipient);
       return retriedAt({ ...message, recipients }, this.#clock.wallMs());
     });
   }

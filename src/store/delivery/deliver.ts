@@ -201,7 +201,9 @@ export class Deliverer {
     const ids = [...this.#accounts].flatMap(([id, isChecked]) => (isChecked ? [] : id));
     for (const id of ids) this.#accounts.set(id, true);
     // Those of a large group that are left rely on the periodic review.
-    await Promise.all(ids.slice(0, MAX_CHECKED_ACCOUNTS).map((id) => this.#parts.scripts.reviewer?.checkAccount(id)));
+    await Promise.all(
+      ids.slice(0, MAX_CHECKED_ACCOUNTS).flatMap((id) => this.#parts.scripts.reviewer?.checkAccount(id) ?? []),
+    );
   }
 
   #willCreate(mailboxId: number, filing: WantedFolder): boolean {

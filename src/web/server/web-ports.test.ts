@@ -72,8 +72,8 @@ async function start(t: TestContext) {
 function get(port: number, path = '/'): Promise<{ status?: number | undefined; body: string }> {
   const headers = { host: `localhost:${port}`, accept: 'text/html', authorization: 'Bearer token' };
   return new Promise((resolve) => {
-    request({ host: clients.address, port, path, headers, rejectUnauthorized: false, agent: false }, async (response) =>
-      resolve({ status: response.statusCode, body: await text(response) }),
+    request({ host: clients.address, port, path, headers, rejectUnauthorized: false, agent: false }, (response) =>
+      resolve(text(response).then((body) => ({ status: response.statusCode, body }))),
     )
       .once('error', () => resolve({ body: '' }))
       .end();

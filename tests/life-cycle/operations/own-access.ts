@@ -109,7 +109,7 @@ export const confirmOwnAccess = onMailbox(3, makers, () => async (scene, _subjec
   // The mark of a directory that has enabled her again stays until it is asked.
   const shown = found.filter((name) => name !== forwarding?.address || forwarding.isSuspended);
   if (String(shown.toSorted()) !== String(expected.toSorted()))
-    throw new Mismatch('listing', `${user.label} is asked to confirm [${found}], not [${expected}]`);
+    throw new Mismatch('listing', `${user.label} is asked to confirm [${found.join()}], not [${expected.join()}]`);
   const [first] = listed;
   if (first === undefined) return;
   transcript.push(`${user.label} confirms ${first.name}`);

@@ -111,7 +111,7 @@ async function storable(context: AdminContext, people: readonly ListedUser[]): P
   if (!people.some(({ profile }) => profile) || formatLevelOf(await context.register()) >= neededLevel.profiles)
     return people;
   context.reportProgress('Not used: phones, titles and the like. Run the command again after Set-ClusterVersion');
-  return people.map(({ profile: _, ...person }) => person);
+  return people.map(({ profile: _profile, ...person }) => person);
 }
 
 function warnOfUnused(context: AdminContext, { unused, notes }: UserList, plans: readonly Plan[]): void {

@@ -14,7 +14,8 @@ function exported(...rows: readonly Readonly<Record<string, string>>[]): string 
 }
 
 const row = (PrimarySmtpAddress: string, RecipientTypeDetails: string, more = {}) => ({
-  ...{ PrimarySmtpAddress, RecipientTypeDetails },
+  PrimarySmtpAddress,
+  RecipientTypeDetails,
   ...more,
 });
 const GROUP_TYPE = 'MailUniversalDistributionGroup';
@@ -35,7 +36,7 @@ function start() {
     cluster.progress.length = 0;
     const rows = await as('New-Mailbox', { FromCsv, ...(as === hoster && { StorageGroup: GROUP }) });
     return {
-      changed: rows.map((each) => `${each['Alias']} ${each['RecipientTypeDetails']}`),
+      changed: rows.map((each) => `${String(each['Alias'])} ${String(each['RecipientTypeDetails'])}`),
       told: cluster.progress.join('\n'),
     };
   };
@@ -86,7 +87,7 @@ test("lists: a firm's export: all is created, and a second run writes nothing", 
 test('lists: a failover at any request: running it again completes it', async () => {
   for (let failing = 0, isComplete = false; !isComplete; failing += 3) {
     const world = start();
-    const { answerCopy } = world.cluster;
+    const answerCopy = world.cluster.answerCopy?.bind(world.cluster);
     let requests = 0;
     world.cluster.answerCopy = async (...request) => {
       if (requests++ >= failing) throw temporaryProblem('NotActive', 'Cannot ask: no copy is active.');
