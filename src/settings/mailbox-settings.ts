@@ -123,7 +123,7 @@ export interface AccessMark {
   /** When it was made, or the user last confirmed it. 0 for an imported script. */
   readonly sinceMs: number;
   readonly isByAdministrator?: true | undefined;
-  /** The mailbox or group that had the target's address. It gets the mail, whoever has that address now. */
+  /** The recipient that the target is bound to. Mail goes to that recipient even if its address has a new owner. */
   readonly guid?: string | undefined;
   readonly suspendedBy?: Suspension | undefined;
 }

@@ -64,7 +64,7 @@ export const invitationHandlers = {
       if (parts.every(isCancelled)) throw invalid(REFUSALS.cancelled);
       // Only the first acceptance adds a reminder. If it is missing later, that is the user's choice.
       const isFirst = answer !== 'DECLINED' && !(meeting.master && hasAccepted(meeting.master, self));
-      // It is the owner's, also if somebody else answers for her.
+      // The reminder is for the calendar's owner, so it is also added when a delegate answers for her.
       if (isFirst && context.owner.type === 'user')
         for (const part of parts) if (!hasAccepted(part, self)) addDefaultReminder(part);
       const changed = answerParts(parts, self, answer);

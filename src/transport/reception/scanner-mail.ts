@@ -8,7 +8,7 @@ import { isInDomains } from '../../mail/domains.ts';
 import { isCatchAll } from '../../mail/transit/recipient-names.ts';
 import type { ReceptionPorts } from './reception-ports.ts';
 
-/** `undecided`: the directory cannot tell now whether an address belongs to somebody. */
+/** Whether a message is a scanner's. The status is `undecided` while the directory cannot look up its author. */
 export type ScannerStatus = 'scanner' | 'other' | 'undecided';
 
 /** `authors`: from shownAuthorsOf. If the header shows none, the envelope sender stands in. */
