@@ -6,16 +6,16 @@
  *   async        the hub's log first (dumpster), the active copy at the same time; then the log of a second hub
  */
 
-import { sha256 } from '../base/checksum.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { wholeOf } from '../base/pieces.ts';
 import { isProblem, type Problem } from '../base/problem.ts';
-import { type Delivery, type DeliveryResult, deliveryLimits } from '../mail/transit/delivery.ts';
+import type { Delivery, DeliveryResult } from '../mail/transit/delivery.ts';
 import { decodeTrace, withQueueId } from '../mail/transit/delivery-trace.ts';
 import { encodedInPieces, parcelOf } from '../mail/transit/large-delivery.ts';
 import { noTracking, type Track, trackOutcomes } from '../mail/transit/tracking.ts';
 import type { DeliveryClient, DeliveryOutcome } from './delivery/delivery-client.ts';
+import { requeued } from './delivery/rerouting.ts';
 import type { CommitMode, DeliveryQueue } from './queue/queue.ts';
 import { encodedOf } from './queue/queued-message.ts';
 import type { SecondDisk } from './queue/second-disk.ts';
@@ -119,10 +119,9 @@ export class Route {
       const reply = replies.get(address);
       return reply === undefined ? [] : [{ address, state: { kind: 'refused', reply } } as const];
     });
-    // Derive another id: the dumpster may hold the message under its own, for the other recipients.
-    const deliveryId = sha256(delivery.deliveryId).subarray(0, deliveryLimits.idBytes);
     try {
-      await this.#options.queue.owe({ ...delivery, deliveryId }, outcomes);
+      // The dumpster may hold the message for the other recipients.
+      await this.#options.queue.owe(requeued(delivery), outcomes);
       this.#queued(delivery, 'the mailbox has temporarily refused it');
       return true;
     } catch (error) {

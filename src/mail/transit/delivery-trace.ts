@@ -184,7 +184,7 @@ export function isSentCopy(trace: string): boolean {
 
 /** Gives the hub's queue another id for this delivery, while the store keeps using the present one. */
 export function withQueueId(delivery: Delivery, deliveryId: Buffer): Delivery {
-  const version = `${deliveryId.toString('hex')}:${delivery.deliveryId.toString('hex')}`;
+  const version = `${deliveryId.toString('hex')}:${withSharedId(delivery).deliveryId.toString('hex')}`;
   return { ...delivery, deliveryId, trace: encodeTrace({ ...decodeTrace(delivery.trace), version }) };
 }
 
