@@ -49,8 +49,8 @@ export interface RelayOptions extends RelayParts {
   readonly mailboxId: number;
   /** The mailbox's GUID. */
   readonly guid?: string | undefined;
-  /** Whether the user has opened another user's mailbox. */
-  readonly isDelegate?: boolean;
+  /** The user's GUID, if the user has opened another user's mailbox. */
+  readonly delegateGuid?: string | undefined;
   /** 32 unguessable hex digits. A frame that starts with them has a resume state as its first line. */
   readonly restMark: string;
 }
@@ -151,7 +151,7 @@ export class SessionRelay {
 
   /** `input` is replayed to the new session. The previous copy may already have executed it. */
   #join(channel: Channel, epoch: number, how: { tag: string; resume?: object }, input: readonly Buffer[] = []): void {
-    const { finder, mailboxId, guid, isDelegate, restMark, protocol, unanswered, client } = this.#options;
+    const { finder, mailboxId, guid, delegateGuid, restMark, protocol, unanswered, client } = this.#options;
     this.#channel = channel;
     this.#resumeState = how.resume;
     channel.onClose((reason) => this.#leave(channel, epoch, reason));
@@ -161,7 +161,7 @@ export class SessionRelay {
     });
     const repeatedBytes = frameLength(input);
     const again = { ...(repeatedBytes > 0 && { repeatedBytes }), invited: this.#invited };
-    const opened = { mailboxId, guid, ...(isDelegate === true && { isDelegate }) };
+    const opened = { mailboxId, guid, ...(delegateGuid !== undefined && { isDelegate: true, delegateGuid }) };
     const abilities = client.compress && { compresses: true };
     channel.send(encodeHello({ service: protocol.service, ...opened, restMark, ...abilities, ...how, ...again }));
     this.#replay.clear();

@@ -25,6 +25,7 @@ const helloSchema = v.looseObject({
   mailboxId: v.pipe(v.number(), v.safeInteger(), v.minValue(1)),
   guid: v.optional(v.string()),
   isDelegate: v.optional(v.boolean()),
+  delegateGuid: v.optional(v.string()),
   tag: v.pipe(v.string(), v.minLength(1), v.maxLength(1_024)),
   /** Marks a frame that starts with a resume state. */
   restMark: v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/)),
@@ -72,7 +73,7 @@ export class CopySessions {
     if (store === undefined) throw temporaryProblem('NotActive', 'Cannot open a session: this copy is not active');
     const parsed = v.safeParse(helloSchema, hello);
     if (!parsed.success) throw new Problem('Malformed', 'Cannot open a session: the hello does not name a mailbox');
-    const { mailboxId, guid, isDelegate, resume } = parsed.output;
+    const { mailboxId, guid, isDelegate, delegateGuid, resume } = parsed.output;
     const inbox = store.folderByName(mailboxId, INBOX);
     const mailbox = store.mailboxById(mailboxId);
     // The mailbox may have been removed since the login, and its id reused after data loss or a restore.
@@ -80,7 +81,7 @@ export class CopySessions {
       if (resume !== undefined) channel.send(Buffer.from(protocol.front.farewell('The mailbox was removed')));
       throw new Problem('MailboxNotFound', 'Cannot open a session: the mailbox was removed');
     }
-    const account = new Account({ ...this.#options, store, mailboxId, isDelegate, turns: this.turns });
+    const account = new Account({ ...this.#options, store, mailboxId, isDelegate, delegateGuid, turns: this.turns });
     const { session, begun } = protocol.open({ account, hello, ...this.#linkOver(channel, parsed.output) });
     // An inbox is deleted only together with its mailbox.
     const forget = store.listen(inbox.id, ({ type }) => {

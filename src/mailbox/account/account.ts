@@ -57,6 +57,8 @@ export interface AccountOptions {
   readonly mailboxId: number;
   /** A delegate has opened the mailbox. Folders that others have shared with its owner are then hidden. */
   readonly isDelegate?: boolean | undefined;
+  /** That delegate's GUID. A front end of the last release does not send it. */
+  readonly delegateGuid?: string | undefined;
   readonly clock: Clock;
   /** `turns` and `searchReader` are shared by all accounts of the process. */
   readonly turns: SessionScheduler;
