@@ -19,7 +19,7 @@ import {
 } from './core/protocol.ts';
 import { blobSources } from './registry.ts';
 
-export type ServicePorts = JmapPorts & Omit<AccountOptions, 'store' | 'mailboxId' | 'isDelegate'>;
+export type ServicePorts = JmapPorts & Omit<AccountOptions, 'store' | 'isDelegate'>;
 
 export interface AccountSource {
   readonly store: MailStore;

@@ -16,6 +16,7 @@ import { decodeFact } from '../store/facts.ts';
 import { TEMPORARY } from '../store/limits.ts';
 import { ANYONE } from '../store/mailbox-state.ts';
 import { returnIdOfCommand } from '../store/messages/append-facts.ts';
+import { granteeById } from '../store/testing/grantees.ts';
 import { move } from '../store/testing/store-moves.ts';
 import { newDelivery, newMessage } from '../store/testing/store-world.ts';
 import { coreLimits, jmapLimits } from './core/limits.ts';
@@ -283,7 +284,7 @@ test('JMAP accounts: full access, groups and folder rights open them at once, an
   await jo.store.recipients.createGroup({ address: 'team@example.org', displayName: '' }, [jo.user.address], []);
   const team = jo.store.mailboxByAddress('team@example.org') ?? assert.fail();
   await grant(info, team.guid);
-  await bo.store.settings.setRights(bo.inbox.id, { granteeId: ANYONE, rights: 'lr' });
+  await bo.store.settings.setRights(bo.inbox.id, { ...granteeById(bo.store, ANYONE), rights: 'lr' });
   await check(jo, info, bo);
   await check(customer);
   assert.equal((await jo.call('Email/set', { accountId: bo.accountId })).type, 'accountReadOnly');

@@ -156,6 +156,8 @@ export interface InternalSettings {
   readonly accessMarks: readonly AccessMark[];
   /** The GUIDs of the users and groups that may send on its behalf. */
   readonly sendOnBehalf: readonly string[];
+  /** The GUIDs of the users and groups with read-only access. */
+  readonly readers: readonly string[];
 }
 export type InternalChange = { readonly [K in keyof InternalSettings]?: InternalSettings[K] | null };
 

@@ -13,7 +13,6 @@ import {
   type Annotation,
   type AnnotationPlace,
   type DeletedItem,
-  type FolderRights,
   HIDDEN_ITEM,
   type MailboxLimits,
   type MailboxQuota,
@@ -49,11 +48,8 @@ const SQL = {
   lastItem: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? ORDER BY uid DESC LIMIT 1`,
   deletedItem: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid = ? AND mailbox = ?`,
   rights: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE folder = ? ORDER BY grantee`,
-  shared: `SELECT DISTINCT r.folder FROM folder_right r JOIN folder f ON f.id = r.folder
-        WHERE r.grantee IN (0, ?1) AND f.mailbox <> ?1 AND instr(r.rights, 'l') > 0 ORDER BY f.mailbox, f.name`,
-  rightsHeld: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE grantee = ? ORDER BY folder`,
-  sharing: `SELECT DISTINCT f.mailbox, r.grantee FROM folder_right r CROSS JOIN folder f ON f.id = r.folder
-        WHERE r.grantee <> 0`,
+  listedToAnyone: `SELECT r.folder FROM folder_right r JOIN folder f ON f.id = r.folder
+        WHERE r.grantee = 0 AND instr(r.rights, 'l') > 0 ORDER BY f.mailbox, f.name`,
   mailbox: `SELECT ${wholeRow('mailbox')} FROM mailbox WHERE id = ?`,
   itemsOf: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid`,
   itemCounts: `SELECT folder, max(folder_name), count(*), sum(flags & ${HIDDEN_ITEM} > 0) FROM retained WHERE mailbox = ?
@@ -127,19 +123,9 @@ export class MailboxStateQueries {
   }
 
   /** Only the rights in the table `folder_right`. folder-rights.ts combines both tables. */
-  rights(folderId: number): FolderRights[] {
+  rights(folderId: number): { granteeId: number; rights: string }[] {
     const rows = this.#rows.all('folder_right', this.#sql.rights, folderId);
     return rows.map(([, granteeId, rights]) => ({ granteeId: Number(granteeId), rights: String(rights) }));
-  }
-
-  rightsHeldBy(granteeId: number): { folderId: number; rights: string }[] {
-    const rows = this.#rows.all('folder_right', this.#sql.rightsHeld, granteeId);
-    return rows.map(([folderId, , rights]) => ({ folderId: Number(folderId), rights: String(rights) }));
-  }
-
-  /** Like GrantedRights.pairs, for the table `folder_right`. */
-  sharingPairs(): readonly (readonly [number, number])[] {
-    return this.#sql.sharing.all() as unknown as readonly (readonly [number, number])[];
   }
 
   /** Also finds a removed mailbox. */
@@ -161,9 +147,8 @@ export class MailboxStateQueries {
     return new Map(rows.map(([folderId, folderName, count, hidden]) => [folderId, { folderName, count, hidden }]));
   }
 
-  /** The ids of other users' folders that this mailbox, or anyone, may list. */
-  foldersSharedWith(mailboxId: number): number[] {
-    return (this.#sql.shared.all(mailboxId) as unknown as readonly (readonly [number])[]).map(([id]) => id);
+  foldersListedToAnyone(): number[] {
+    return (this.#sql.listedToAnyone.all() as unknown as readonly (readonly [number])[]).map(([id]) => id);
   }
 
   annotationOwners(mailboxId: number, folderId: number): number[] {

@@ -83,27 +83,34 @@ export interface AnnotationChange {
   readonly values: readonly { readonly name: string; readonly value: Buffer | null }[];
 }
 
-/** Rights of RFC 4314 in one folder: the letters of ALL_RIGHTS, in their order. */
-export interface FolderRights {
-  /** A mailbox, or ANYONE. */
-  readonly granteeId: number;
-  readonly rights: string;
-}
-
-/** The rights of a user whose mailbox is not in use in the folder's storage group. They hold again when it is. */
-export interface InactiveRights {
+/** A user or a group in any storage group. */
+export interface Grantee {
   readonly guid: string;
-  /** The last address that this storage group knows, which may be another user's by now. Empty if it knows none. */
+  /** In a stored grant, the last address that this storage group knows. It may be another recipient's by now. */
   readonly address: string;
-  readonly rights: string;
-  /** The mailbox was removed here and can be brought back. Otherwise it is in another storage group, or in none. */
-  readonly isRemoved: boolean;
 }
 
+/** Rights of RFC 4314 in one folder: the letters of ALL_RIGHTS, in their order. */
+export interface FolderGrant extends Grantee {
+  readonly rights: string;
+}
+
+/** A user who asks for another mailbox's folders. */
+export interface RightsHolder {
+  readonly guid: string;
+  /** The GUIDs of groups that contain the user. Memberships within this storage group count without being listed. */
+  readonly groups: readonly string[];
+}
+
+/** Everybody of the owner's customer: `anyone` in IMAP, and `Default` in commands. */
+export const EVERYONE: Grantee = { guid: '0'.repeat(32), address: '' };
+/** EVERYONE as a mailbox id, in records and for listeners. */
 export const ANYONE = 0;
 export const ALL_RIGHTS = 'lrswipkxtea';
 /** The rights that full access gives. They exclude `a`: rights granted by a delegate would outlast the access. */
 export const DELEGATE_RIGHTS = 'lrswipkxte';
+/** The rights that read-only access to a mailbox gives. */
+export const READER_RIGHTS = 'lr';
 
 export interface MailboxSettings {
   /** The settings of settings/mailbox-settings.ts that have been set. */
@@ -120,25 +127,18 @@ export interface MailboxSettings {
   quota(mailboxId: number): MailboxQuota;
   /** As in `quota`, but also of a removed mailbox. */
   usedBytes(mailboxId: number): number;
-  /** The granted rights. The owner has all rights and is not listed. */
-  rights(folderId: number): readonly FolderRights[];
-  /** One grantee's entry of `rights`, or the empty string. */
-  givenRights(folderId: number, granteeId: number): string;
-  /** These are not included in `rights`. */
-  inactiveRights(folderId: number): readonly InactiveRights[];
-  /** Removes an entry of `inactiveRights`. */
-  removeRights(folderId: number, guid: string): Promise<void>;
-  /** What this user was granted on folders of this storage group. In effect only while the user is here too. */
+  /** The granted rights, those of EVERYONE first. The owner has all rights and is not listed. */
+  grants(folderId: number): readonly FolderGrant[];
+  /** What this user or group was granted on mail folders of this storage group. */
   rightsHeldBy(guid: string): readonly { readonly folder: Folder; readonly rights: string }[];
-  /** What a mailbox may do in a folder: everything in its own, elsewhere what it was given, also as `anyone`. */
-  rightsOf(folderId: number, mailboxId: number, isAnyone?: boolean): string;
-  /**
-   * An empty string removes all rights.
-   * Problem('FolderNotFound' | 'MailboxNotFound' | 'RightsInvalid' | 'TooManyRights')
-   */
-  setRights(folderId: number, rights: FolderRights): Promise<void>;
-  /** Folders of others in which this mailbox has the right l. */
-  sharedFolders(mailboxId: number): readonly Folder[];
+  /** What a user may do in a folder. Rights of EVERYONE and of groups count only for a colleague of the owner. */
+  rightsOf(folderId: number, holder: RightsHolder, isColleague: boolean): string;
+  /** An empty string removes all rights. Problem('FolderNotFound' | 'RightsInvalid' | 'TooManyRights') */
+  setRights(folderId: number, grant: FolderGrant): Promise<void>;
+  /** The mail folders of others in which the user has the right l, provided that the owner is a colleague. */
+  sharedFolders(holder: RightsHolder): readonly Folder[];
+  /** What an administrator has granted the user on the whole mailbox: DELEGATE_RIGHTS, READER_RIGHTS or none. */
+  mailboxRightsOf(mailboxId: number, holder: RightsHolder): string;
   /** Sorted by name. */
   annotations(place: AnnotationPlace): readonly Annotation[];
   /** The folders that have any annotation of this owner. */

@@ -15,6 +15,7 @@ import type { FlagChange } from './mail-types.ts';
 import { ALL_MAILBOXES, ALL_RIGHTS, ANYONE, SHARED } from './mailbox-state.ts';
 import { checkSums } from './maintenance/check-sums.ts';
 import { Replayer } from './replay.ts';
+import { granteeById } from './testing/grantees.ts';
 import { StoreModel } from './testing/store-model.ts';
 import {
   makeMailbox,
@@ -209,16 +210,18 @@ class Session {
     const rights = ALL_RIGHTS.split('')
       .filter(() => this.random.below(2) === 0)
       .join('');
-    await settings.setRights(folderId, { granteeId, rights });
+    await settings.setRights(folderId, { ...granteeById(this.world.store, granteeId), rights });
     const given = this.#rights.get(folderId) ?? new Map<number, string>();
     this.#rights.set(folderId, given.set(granteeId, rights));
     const union = [...given.values()].join('');
     const expected = ALL_RIGHTS.split('')
       .filter((right) => union.includes(right))
       .join('');
-    assert.equal(settings.rightsOf(folderId, this.otherId), expected);
-    assert.equal(settings.rightsOf(folderId, this.mailboxId), ALL_RIGHTS);
-    const isListed = settings.sharedFolders(this.otherId).some(({ id }) => id === folderId);
+    assert.equal(settings.rightsOf(folderId, granteeById(this.world.store, this.otherId), true), expected);
+    assert.equal(settings.rightsOf(folderId, granteeById(this.world.store, this.mailboxId), true), ALL_RIGHTS);
+    const isListed = settings
+      .sharedFolders(granteeById(this.world.store, this.otherId))
+      .some(({ id }) => id === folderId);
     assert.equal(isListed, union.includes('l'));
   }
 

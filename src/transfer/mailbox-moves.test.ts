@@ -154,7 +154,7 @@ test('move mailbox: it shares folders with others: refused, before anything is c
   const { here, there, mailbox, run } = await story();
   const { mailbox: bo } = await makeMailbox(here, 'bo@example.test');
   const inbox = here.folderByName(mailbox.id, 'INBOX');
-  await here.settings.setRights(inbox?.id ?? 0, { granteeId: bo.id, rights: 'lr' });
+  await here.settings.setRights(inbox?.id ?? 0, { ...bo, rights: 'lr' });
   await assert.rejects(run(), { code: 'MailboxTied', message: /1 folders are shared.*-Force/ });
   assert.ok(here.mailboxByAddress(ANNA));
   assert.throws(() => there.departing.describe(mailbox.guid));
@@ -275,6 +275,6 @@ test('interrupted move: another host finishes it just before the one that began 
 test('tied mailboxes: the owner of a shared folder and who may open it, and nobody else', async () => {
   const { here, mailbox, inbox } = await story(undefined, 130, 1_000);
   const [{ mailbox: bo }] = [await makeMailbox(here, BO), await makeMailbox(here, CY)];
-  await here.settings.setRights(inbox.id, { granteeId: bo.id, rights: 'lr' });
+  await here.settings.setRights(inbox.id, { ...bo, rights: 'lr' });
   assert.deepEqual(here.departing.tied(), [mailbox.guid, bo.guid]);
 });

@@ -14,6 +14,7 @@ import { FLAG_DELETED } from '../../src/mail/flags.ts';
 import { UidSet } from '../../src/mail/uid-set.ts';
 import { SHARED } from '../../src/store/mailbox-state.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
+import { granteeById } from '../../src/store/testing/grantees.ts';
 import { makeMailbox, newMessage } from '../../src/store/testing/store-world.ts';
 import { leastOf } from '../support/sample.ts';
 import { StopEverywhere } from '../support/stop-everywhere.ts';
@@ -73,8 +74,10 @@ const steps: readonly Step[] = [
     },
   },
   {
-    change: (store, { inbox, other }) => store.settings.setRights(inbox, { granteeId: other, rights: 'lr' }),
-    isThere: (store, { inbox, other }) => assert.equal(store.settings.rightsOf(inbox, other), 'lr'),
+    change: (store, { inbox, other }) =>
+      store.settings.setRights(inbox, { ...granteeById(store, other), rights: 'lr' }),
+    isThere: (store, { inbox, other }) =>
+      assert.equal(store.settings.rightsOf(inbox, granteeById(store, other), true), 'lr'),
   },
   {
     change: (store, ids) =>

@@ -15,6 +15,7 @@ import { Database } from '../../src/store/database/database.ts';
 import { MailboxStateQueries } from '../../src/store/mailbox-state-queries.ts';
 import { Queries } from '../../src/store/queries.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
+import { granteeById } from '../../src/store/testing/grantees.ts';
 import { MemoryJournal } from '../../src/store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../src/store/testing/memory-packs.ts';
 import { mountStore } from '../../src/store/testing/mount-store.ts';
@@ -76,7 +77,7 @@ async function fill(store: StorageGroup): Promise<void> {
   await store.append(inbox.id, [newMessage('one'), newMessage('two', { flags: 3, keywords }), newMessage('three')]);
   await store.deliver(newDelivery(DELIVERY, ['ann@example.test', 'bob@example.test']));
   await store.settings.setLimits(mailbox.id, { storageBytes: 1_000_000 });
-  await store.settings.setRights(inbox.id, { granteeId: 2, rights: 'lr' });
+  await store.settings.setRights(inbox.id, { ...granteeById(store, 2), rights: 'lr' });
   const place = { mailboxId: mailbox.id, folderId: inbox.id, owner: 0 };
   await store.settings.setAnnotations([{ place, values: [{ name: '/comment', value: Buffer.from('a comment') }] }]);
 }
@@ -109,7 +110,7 @@ export function servedBy(database: Database, packs: Packs): string {
       keeping.quota(mailbox.id),
       queries.subscriptions(mailbox.id),
       keeping.deletedItems(mailbox.id, 100).map((item) => [item, bodyOf(queries, packs, item.bodyId)]),
-      keeping.foldersSharedWith(mailbox.id),
+      keeping.foldersListedToAnyone(),
       queries
         .folders(mailbox.id)
         .map((folder) => [

@@ -37,7 +37,7 @@ test('mail changes: a delivery and a failover: the new email, its thread and onl
 test('mail changes: a folder is shared, renamed and withdrawn: the grantee follows it only while it is shared', async (t) => {
   const world = await JmapWorld.start(t);
   const [jo, bo] = [await world.addUser('jo@example.org'), await world.addUser('bo@example.org')];
-  const grant = (id: number, rights: string) => jo.store.settings.setRights(id, { granteeId: bo.mailbox.id, rights });
+  const grant = (id: number, rights: string) => jo.store.settings.setRights(id, { ...bo.mailbox, rights });
   await grant(jo.inbox.id, 'lr');
   const mailboxes = await follow(bo, 'Mailbox', jo.accountId);
   const folder = await jo.store.createFolder(jo.mailbox.id, 'Plans');

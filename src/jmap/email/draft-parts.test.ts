@@ -45,7 +45,7 @@ test('autosave: the blob ids of the first version: serve every later one, also a
 test('autosave: the old version is destroyed first: its parts last for an hour, and only for the owner', async (t) => {
   const { world, jo, id, one, two } = await startDraft(t);
   const kim = await world.addUser('kim@example.org');
-  await jo.store.settings.setRights(jo.inbox.id, { granteeId: kim.mailbox.id, rights: 'lr' });
+  await jo.store.settings.setRights(jo.inbox.id, { ...kim.mailbox, rights: 'lr' });
   await jo.call('Email/set', { destroy: [id] });
   assert.equal(await kim.download(one, jo.accountId), undefined);
   const { blobId } = await createEmail(jo, draftOf(jo, 'second', [one]));

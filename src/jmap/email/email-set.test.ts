@@ -163,7 +163,7 @@ test("Email/set: shared folders: allow what the user's rights allow, and hide th
   const { world, jo, id } = await start(t);
   const [al, shared] = [await world.addUser('al@example.org'), { accountId: jo.accountId }];
   const grant = (name: string, rights: string) =>
-    jo.store.settings.setRights(folderOf(jo, name).id, { granteeId: al.mailbox.id, rights });
+    jo.store.settings.setRights(folderOf(jo, name).id, { ...al.mailbox, rights });
   const hidden = await createEmail(jo, {});
   await jo.store.copy(jo.inbox.id, FIRST, folderOf(jo, 'Sent').id);
   await grant('INBOX', 'lrs');

@@ -87,7 +87,7 @@ test('Mailbox/get: a deleted or unshared parent: is a placeholder without rights
   const [jo, kim] = [await world.addUser('jo@example.org'), await world.addUser('kim@example.org')];
   const { accountId, store } = jo;
   const child = await store.createFolder(jo.mailbox.id, 'A/B');
-  await store.settings.setRights(child.id, { granteeId: kim.mailbox.id, rights: 'lr' });
+  await store.settings.setRights(child.id, { ...kim.mailbox, rights: 'lr' });
   const { A, B, ...rest } = await byName(kim, accountId);
   assert.deepEqual([B.parentId, B.myRights.mayReadItems, A.myRights.mayReadItems, rest], [A.id, true, false, {}]);
   const create = { top: { name: 'x' }, below: { name: 'x', parentId: B.id } };
@@ -167,7 +167,7 @@ test('Mailbox/changes: empty folders: cost no record, and their first message is
   const [jo, kim] = [await world.addUser('jo@example.org'), await world.addUser('kim@example.org')];
   const { accountId, store, mailbox } = jo;
   for (let index = 0; index < 30; index++) await store.createFolder(mailbox.id, `F${index}`);
-  await store.settings.setRights(folderOf(jo, 'F1').id, { granteeId: kim.mailbox.id, rights: 'lr' });
+  await store.settings.setRights(folderOf(jo, 'F1').id, { ...kim.mailbox, rights: 'lr' });
   const { records } = world.groups[0].journal;
   const recordCount = records.length;
   const states = await Array.fromAsync(
@@ -190,7 +190,7 @@ test('Mailbox/get: a rename and a revocation while it yields: the list is that o
   const [jo, kim] = [await world.addUser('jo@example.org'), await world.addUser('kim@example.org')];
   const { accountId, store, mailbox } = jo;
   const grant = (name: string, rights: string) =>
-    store.settings.setRights(folderOf(jo, name).id, { granteeId: kim.mailbox.id, rights });
+    store.settings.setRights(folderOf(jo, name).id, { ...kim.mailbox, rights });
   for (const name of ['Old', 'Old/A', 'Old/B', 'Sorted']) {
     await store.createFolder(mailbox.id, name);
     await grant(name, 'lr');

@@ -103,7 +103,7 @@ for (const seed of [1, 2])
     const reader = seed % 2 === 0 ? bo : jo;
     const readable = () =>
       jo.store.folders(jo.mailbox.id).filter(({ name }) => reader === jo || /INBOX|Sent/.test(name));
-    for (const { id } of readable()) await jo.store.settings.setRights(id, { granteeId: bo.mailbox.id, rights: 'lr' });
+    for (const { id } of readable()) await jo.store.settings.setRights(id, { ...bo.mailbox, rights: 'lr' });
     const call: TestUser['call'] = (name, args) => reader.call(name, { ...args, accountId: jo.accountId });
     const queries = filtersFor(jo, random).map((filter) => randomQuery(filter, random));
     for (let round = 0; round < 8; round++) {

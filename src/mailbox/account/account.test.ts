@@ -8,7 +8,7 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { Packs } from '../../store/bodies/packs.ts';
 import { Database } from '../../store/database/database.ts';
-import { ANYONE } from '../../store/mailbox-state.ts';
+import { EVERYONE } from '../../store/mailbox-state.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../store/testing/memory-packs.ts';
 import { mountStore } from '../../store/testing/mount-store.ts';
@@ -19,6 +19,8 @@ import { FolderView } from './folder-view.ts';
 import { SessionScheduler } from './session-scheduler.ts';
 
 const THEIR_INBOX = 'Other Users/jo@example.org/INBOX';
+const VISITOR = { guid: 'a'.repeat(32), address: 'vi@branch.example' };
+const TEAM = { guid: 'b'.repeat(32), address: 'team@example.org' };
 const FIRST = UidSet.of([1]);
 
 function message(subject: string, flags = 0) {
@@ -49,8 +51,16 @@ async function office({ commitsAtOnce = true } = {}) {
   const [jo, guest] = [await accountOf('jo@example.org'), await accountOf('guest@example.org')];
   const inbox = present(jo.findFolder('INBOX', 'r'), 'Every mailbox has one');
   await jo.append(inbox, [message('first')]);
-  const give = (rights: string) => jo.setRights(inbox, { granteeId: guest.mailboxId, rights });
-  return { jo, guest, inbox, give, journal, accountOf, customers };
+  const give = (rights: string) => jo.setRights(inbox, { ...guest.user, rights });
+  const visitor = new Account({
+    store,
+    visitor: VISITOR,
+    clock,
+    turns,
+    searchReader: searchHere,
+    customers: () => customers,
+  });
+  return { store, visitor, jo, guest, inbox, give, journal, accountOf, customers };
 }
 
 test('account: a guest who may only read: every change is refused, whatever protocol asks', async () => {
@@ -67,7 +77,7 @@ test('account: a guest who may only read: every change is refused, whatever prot
     () => guest.createFolder(`${THEIR_INBOX}/Below`),
     () => guest.renameFolder(THEIR_INBOX, 'Other Users/jo@example.org/Old'),
     () => guest.deleteFolder(inbox),
-    () => guest.setRights(inbox, { granteeId: guest.mailboxId, rights: 'lra' }),
+    () => guest.setRights(inbox, { ...guest.user, rights: 'lra' }),
     () => guest.setAnnotations(inbox, [{ scope: 'shared', values: [{ name: '/shared/a', value: Buffer.from('b') }] }]),
   ];
   for (const change of changes) await assert.rejects(change, { code: 'NotPermitted' }, String(change));
@@ -112,7 +122,7 @@ test('account: a view stands still until its news are taken, is searched as it s
 test('account: a folder for anyone: other domains have it, until an administrator is bound to one and not the other', async () => {
   const { jo, guest, inbox, accountOf, customers } = await office();
   const [branch, stranger] = [await accountOf('bo@branch.example'), await accountOf('eve@other.example')];
-  await jo.setRights(inbox, { granteeId: ANYONE, rights: 'lr' });
+  await jo.setRights(inbox, { ...EVERYONE, rights: 'lr' });
   const seen = () =>
     [guest, branch, stranger].map((account) => [
       account.rightsIn(inbox),
@@ -133,12 +143,63 @@ test('account: a folder for anyone: other domains have it, until an administrato
 test("account: another customer's user: cannot be named for rights, but keeps those that he has until they are taken", async () => {
   const { jo, inbox, accountOf, customers } = await office();
   const partner = await accountOf('pat@other.example');
-  await jo.setRights(inbox, { granteeId: partner.mailboxId, rights: 'l' });
-  await jo.setRights(inbox, { granteeId: ANYONE, rights: 'lr' });
+  await jo.setRights(inbox, { ...partner.user, rights: 'l' });
+  await jo.setRights(inbox, { ...EVERYONE, rights: 'lr' });
   customers['other.example'] = 'Other';
   assert.equal(partner.rightsIn(inbox), 'l');
   assert.ok(partner.folders().some(({ id }) => id === inbox.id));
-  assert.equal(jo.granteeId(inbox, 'pat@other.example'), partner.mailboxId);
-  await jo.setRights(inbox, { granteeId: partner.mailboxId, rights: '' });
-  assert.equal(jo.granteeId(inbox, 'pat@other.example'), undefined);
+  await jo.setRights(inbox, { ...partner.user, rights: 'lr' });
+  await jo.setRights(inbox, { ...partner.user, rights: '' });
+  await assert.rejects(jo.setRights(inbox, { ...partner.user, rights: 'l' }), { code: 'GranteeNotFound' });
+});
+
+test('account: a visitor: has her rights, those of her groups and those of anyone, until customers differ', async () => {
+  const { jo, visitor, inbox, customers } = await office();
+  assert.deepEqual([visitor.folders(), visitor.findFolder(THEIR_INBOX, 'r')], [[], undefined]);
+  await jo.setRights(inbox, { ...VISITOR, rights: 'r' });
+  await jo.setRights(inbox, { ...TEAM, rights: 'lik' });
+  await jo.setRights(inbox, { ...EVERYONE, rights: 's' });
+  assert.deepEqual([visitor.rightsIn(inbox), visitor.folders()], ['rs', []]);
+  visitor.groups = [TEAM.guid];
+  assert.equal(visitor.rightsIn(inbox), 'lrsik');
+  await visitor.createFolder(`${THEIR_INBOX}/Below`);
+  assert.deepEqual(
+    visitor.folders().map((each) => visitor.nameOf(each)),
+    [THEIR_INBOX, `${THEIR_INBOX}/Below`],
+  );
+  assert.deepEqual(
+    jo.grants(inbox).map(({ address }) => address),
+    ['', VISITOR.address, TEAM.address],
+  );
+  customers['branch.example'] = 'Branch';
+  assert.deepEqual([visitor.rightsIn(inbox), visitor.folders()], ['r', []]);
+});
+
+test("account: a visitor's group has access to the whole mailbox: only full access creates folders", async () => {
+  const { store, jo, visitor, inbox } = await office();
+  const name = 'Other Users/jo@example.org/New';
+  visitor.groups = [TEAM.guid];
+  await store.settings.set(jo.mailboxId, { readers: [TEAM.guid] });
+  assert.deepEqual([visitor.rightsIn(inbox), visitor.folders()], ['lr', jo.folders()]);
+  await assert.rejects(visitor.createFolder(name), { code: 'NotPermitted' });
+  await store.recipients.access.setDelegate(jo.mailboxId, TEAM.guid, true);
+  assert.equal((await visitor.createFolder(name)).mailboxId, jo.mailboxId);
+});
+
+test('account: a visitor: nothing of her own is read or stored', async () => {
+  const { jo, visitor, inbox, journal } = await office();
+  await jo.setRights(inbox, { ...VISITOR, rights: 'lr' });
+  const records = journal.records.length;
+  const values = [{ name: '/private/a', value: Buffer.from('b') }];
+  const changes = [
+    () => visitor.createFolder('Mine'),
+    () => visitor.subscribe(inbox),
+    () => visitor.unsubscribe(THEIR_INBOX),
+    () => visitor.setAnnotations(inbox, [{ scope: 'private', values }]),
+    () => visitor.setAnnotations(undefined, [{ scope: 'shared', values }]),
+  ];
+  for (const change of changes) await assert.rejects(change, { code: 'MailboxElsewhere' }, String(change));
+  assert.equal(journal.records.length, records);
+  assert.deepEqual([visitor.subscriptions(), visitor.annotations(inbox, 'private')], [[], []]);
+  assert.deepEqual([visitor.mailboxId < 0, visitor.findFolder('INBOX', 'r')], [true, undefined]);
 });

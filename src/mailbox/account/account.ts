@@ -33,7 +33,10 @@ import {
   ALL_RIGHTS,
   type Annotation,
   DELEGATE_RIGHTS,
-  type FolderRights,
+  EVERYONE,
+  type FolderGrant,
+  type Grantee,
+  type RightsHolder,
   SHARED,
   WHOLE_MAILBOX,
 } from '../../store/mailbox-state.ts';
@@ -52,9 +55,13 @@ export interface FilingListener {
   onFiled(store: MailStore, sourceId: number, target: Folder, result: CopyResult): void;
 }
 
+/** The user: one whose mailbox is in this storage group, or a visitor, whose mailbox is in another. */
+export type AccountUser =
+  | { readonly mailboxId: number; readonly visitor?: undefined }
+  | { readonly visitor: Grantee; readonly mailboxId?: undefined };
+
 export interface AccountOptions {
   readonly store: MailStore;
-  readonly mailboxId: number;
   /** A delegate has opened the mailbox. Folders that others have shared with its owner are then hidden. */
   readonly isDelegate?: boolean | undefined;
   /** That delegate's GUID. A front end of the last release does not send it. */
@@ -82,21 +89,28 @@ type Filing = { source: FolderRef; uids: UidSet; target: Folder; once: Idempoten
 
 /** A missing right throws Problem('NotPermitted'). Changes also throw MailStore's Problems. */
 export class Account {
+  /** A visitor's is negative, and matches no folder. */
   readonly mailboxId: number;
+  /** The GUIDs of the groups that contain the user, as the caller has found them in all storage groups. */
+  groups: readonly string[] = [];
   readonly store: MailQueries;
   readonly clock: Clock;
   readonly slice: TimeSlice;
   readonly scripts: AccountScripts;
   readonly searchReader: SearchReader;
   readonly #store: MailStore;
+  readonly #visitor: Grantee | undefined;
   readonly #teacher: FilingListener | undefined;
   readonly #isDelegate: boolean;
   readonly #customers: AccountOptions['customers'];
   /** Whether responses may depend on folders of other mailboxes. */
-  #hasSeenOthers = false;
+  #hasSeenOthers: boolean;
 
-  constructor(options: AccountOptions) {
-    const { store, mailboxId, isDelegate = false, clock, turns, searchReader, teacher } = options;
+  constructor(options: AccountOptions & AccountUser) {
+    const { store, isDelegate = false, clock, turns, searchReader, teacher } = options;
+    const mailboxId = options.visitor === undefined ? options.mailboxId : visitorId(options.visitor);
+    this.#visitor = options.visitor;
+    this.#hasSeenOthers = this.isVisitor;
     this.mailboxId = mailboxId;
     this.store = store;
     this.clock = clock;
@@ -107,6 +121,17 @@ export class Account {
     this.#teacher = teacher;
     this.#isDelegate = isDelegate;
     this.#customers = options.customers;
+  }
+
+  /** A visitor has no folders, subscriptions or private annotations here. */
+  get isVisitor(): boolean {
+    return this.#visitor !== undefined;
+  }
+
+  /** Both are empty once the user's mailbox has been removed or has moved away. */
+  get user(): Grantee {
+    const { guid = '', address = '' } = this.#visitor ?? this.#store.mailboxById(this.mailboxId) ?? {};
+    return { guid, address };
   }
 
   /** Await this before sending anything that depends on a read or change. After Problem('NotActive'), send nothing. */
@@ -125,14 +150,19 @@ export class Account {
     if (folder.mailboxId === this.mailboxId) return this.#isDelegate ? DELEGATE_RIGHTS : ALL_RIGHTS;
     if (this.#isDelegate) return '';
     this.#hasSeenOthers = true;
-    return this.#store.settings.rightsOf(folder.id, this.mailboxId, !this.#isSeparatedFrom(folder.mailboxId));
+    const { guid, address } = this.user;
+    if (guid === '') return '';
+    const isColleague = !this.#isSeparatedFrom(folder.mailboxId, address);
+    return this.#store.settings.rightsOf(folder.id, { guid, groups: this.groups }, isColleague);
   }
 
-  /** Whether that mailbox belongs to another customer. */
-  #isSeparatedFrom(mailboxId: number): boolean {
-    const customers = this.#customers?.() ?? {};
-    const addressOf = (id: number): string => this.#store.mailboxById(id)?.address ?? '';
-    return areSeparated(customers, addressOf(this.mailboxId), addressOf(mailboxId));
+  #holder(): RightsHolder {
+    return { guid: this.user.guid, groups: this.groups };
+  }
+
+  /** Whether that mailbox belongs to another customer than the address. */
+  #isSeparatedFrom(mailboxId: number, address: string): boolean {
+    return areSeparated(this.#customers?.() ?? {}, address, this.#store.mailboxById(mailboxId)?.address ?? '');
   }
 
   demand(folder: FolderRef, needed: string): void {
@@ -143,36 +173,48 @@ export class Account {
     return settableFlags(this.rightsIn(folder));
   }
 
-  /** The grantee with this address. Another customer's mailbox is found only if it already has rights here. */
-  granteeId(folder: FolderRef, address: string): number | undefined {
-    const id = (this.#store.mailboxByAddress(address) ?? this.#store.recipients.directoryAliases.ownersOf(address)[0])
-      ?.id;
-    if (id === undefined || this.#store.recipients.isGroup(id)) return undefined;
-    return !this.#isSeparatedFrom(id) || this.#store.settings.givenRights(folder.id, id) !== '' ? id : undefined;
+  /** The granted rights, those of EVERYONE first. The owner has all rights and is not listed. */
+  grants(folder: FolderRef): readonly FolderGrant[] {
+    this.demand(folder, 'a');
+    return this.#store.settings.grants(folder.id);
   }
 
-  /** Problem('OwnerHasAllRights') */
-  async setRights(folder: FolderRef, rights: FolderRights): Promise<void> {
+  /** The user or group of this storage group with this address. */
+  findGrantee(address: string): Grantee | undefined {
+    const found = this.#store.mailboxByAddress(address) ?? this.#store.recipients.directoryAliases.ownersOf(address)[0];
+    return found && { guid: found.guid, address: found.address };
+  }
+
+  /** Another customer's user or group can be named only while it has rights on the folder. */
+  mayGrantTo(folder: FolderRef, { guid, address }: Grantee): boolean {
+    if (guid === EVERYONE.guid || !this.#isSeparatedFrom(folder.mailboxId, address)) return true;
+    return this.grants(folder).some((grant) => grant.guid === guid);
+  }
+
+  /**
+   * The caller has resolved the grantee, who may be in any storage group. Empty rights remove the entry.
+   * Problem('OwnerHasAllRights' | 'GranteeNotFound' | 'RightsInvalid' | 'TooManyRights')
+   */
+  async setRights(folder: FolderRef, grant: FolderGrant): Promise<void> {
     this.demand(folder, 'a');
-    if (rights.granteeId === folder.mailboxId)
+    if (grant.guid === this.#store.mailboxById(folder.mailboxId)?.guid)
       throw new Problem('OwnerHasAllRights', "Cannot change the owner's rights: the owner always has all rights.");
-    await this.#store.settings.setRights(folder.id, rights);
-  }
-
-  /** Removes an entry that is not in effect. */
-  async removeRights(folder: FolderRef, guid: string): Promise<void> {
-    this.demand(folder, 'a');
-    await this.#store.settings.removeRights(folder.id, guid);
+    if (grant.rights !== '' && !this.mayGrantTo(folder, grant))
+      throw new Problem('GranteeNotFound', 'Cannot share the folder: no user or group has that address. Check it.');
+    await this.#store.settings.setRights(folder.id, grant);
   }
 
   // ── folders ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** The shared folders that the user may list, followed by the user's own. */
   folders(): readonly Folder[] {
-    const shared = this.#isDelegate ? [] : this.#store.settings.sharedFolders(this.mailboxId);
+    const { guid, address } = this.user;
+    const shared = this.#isDelegate || guid === '' ? [] : this.#store.settings.sharedFolders(this.#holder());
     if (shared.length > 0) this.#hasSeenOthers = true;
     const listed = [...Map.groupBy(shared, ({ mailboxId }) => mailboxId)].flatMap(([ownerId, folders]) =>
-      this.#isSeparatedFrom(ownerId) ? folders.filter((folder) => this.rightsIn(folder).includes('l')) : folders,
+      this.#isSeparatedFrom(ownerId, address)
+        ? folders.filter((folder) => this.rightsIn(folder).includes('l'))
+        : folders,
     );
     return [...listed, ...this.#store.folders(this.mailboxId)];
   }
@@ -200,6 +242,7 @@ export class Account {
     if (place === undefined)
       throw new Problem('FolderNameInvalid', 'Cannot use this folder name: it is invalid. Choose another name.');
     if (place.mailboxId === this.mailboxId) {
+      this.#refuseVisitor();
       if (!isOthers(place.name)) return place;
       throw new Problem(
         'FolderNameReserved',
@@ -215,8 +258,12 @@ export class Account {
 
   #hasFullAccess(mailboxId: number): boolean {
     this.#hasSeenOthers = true;
-    const guid = this.#store.mailboxById(this.mailboxId)?.guid ?? '';
-    return !this.#isDelegate && this.#store.recipients.access.hasFullAccess(mailboxId, guid);
+    return !this.#isDelegate && this.#store.settings.mailboxRightsOf(mailboxId, this.#holder()) === DELEGATE_RIGHTS;
+  }
+
+  #refuseVisitor(): void {
+    if (this.isVisitor)
+      throw new Problem('MailboxElsewhere', 'Cannot store that here: your mailbox is in another storage group.');
   }
 
   /** Only the owner may assign a special use. */
@@ -261,11 +308,13 @@ export class Account {
     return folder !== undefined && this.rightsIn(folder).includes('l') ? this.nameOf(folder) : name;
   }
 
-  subscribe(folder: Folder): Promise<void> {
-    return this.#store.setSubscribed(this.mailboxId, this.nameOf(folder), true);
+  async subscribe(folder: Folder): Promise<void> {
+    this.#refuseVisitor();
+    await this.#store.setSubscribed(this.mailboxId, this.nameOf(folder), true);
   }
 
   async unsubscribe(name: string): Promise<void> {
+    this.#refuseVisitor();
     const normal = normaliseMailboxName(name);
     if (normal === undefined) return;
     const stored = isOthers(normal) ? this.#store.subscriptions(this.mailboxId) : [];
@@ -280,6 +329,8 @@ export class Account {
 
   /** The change is atomic. Shared values require the write right (RFC 5464 3.3). */
   async setAnnotations(folder: FolderRef | undefined, changes: readonly ScopedAnnotations[]): Promise<void> {
+    if (folder === undefined || changes.some(({ scope, values }) => scope === 'private' && values.length > 0))
+      this.#refuseVisitor();
     const placed = changes.map(({ scope, values }) => ({
       place: this.#annotationPlace(folder, scope, scope === 'shared' ? 'lw' : 'lr'),
       values,
@@ -347,4 +398,9 @@ export class Account {
     this.demand(folder, 'e');
     return await this.#store.expunge(folder.id, uids);
   }
+}
+
+/** The same for all sessions of one visitor, so that users take turns. 48 bits of a GUID make a safe integer. */
+function visitorId({ guid }: Grantee): number {
+  return -1 - Number.parseInt(guid.slice(0, 12), 16);
 }

@@ -33,13 +33,13 @@ test('full access: in one storage group: all its folders are hers, also later on
   const account = open(anna.mailbox.id);
   await store.createFolder(info.id, 'Later');
   const made = await account.createFolder(`${INFO}/Orders`);
-  await store.settings.setRights(made.id, { granteeId: anna.mailbox.id, rights: 'l' });
+  await store.settings.setRights(made.id, { ...anna.mailbox, rights: 'l' });
   const names = store.folders(info.id).map(({ name }) => `${INFO}/${name}`);
   assert.ok(names.includes(`${INFO}/Later`) && names.includes(`${INFO}/Orders`));
   assert.deepEqual(ofInfo(account), names);
   const inbox = account.findFolder(`${INFO}/INBOX`, 'lrswite') ?? assert.fail();
   await account.append(inbox, [newMessage('one')]);
-  await assert.rejects(account.setRights(inbox, { granteeId: anna.mailbox.id, rights: 'lr' }), NOT_PERMITTED);
+  await assert.rejects(account.setRights(inbox, { ...anna.mailbox, rights: 'lr' }), NOT_PERMITTED);
   await access.setDelegate(info.id, anna.mailbox.guid, false);
   assert.deepEqual([ofInfo(account), account.rightsIn(inbox)], [[`${INFO}/Orders`], '']);
   await assert.rejects(account.createFolder(`${INFO}/More`), NOT_PERMITTED);
@@ -51,7 +51,7 @@ test("full access: Bo in Anna's mailbox: he gets nothing that was given to her, 
   for (const account of [asAnna, open(bo.mailbox.id)]) {
     assert.deepEqual([ofInfo(account), account.findFolder(`${INFO}/INBOX`, 'r')], [[], undefined]);
     await assert.rejects(account.createFolder(`${INFO}/Orders`), NOT_PERMITTED);
-    await assert.rejects(account.setRights(anna.inbox, { granteeId: bo.mailbox.id, rights: 'lr' }), NOT_PERMITTED);
+    await assert.rejects(account.setRights(anna.inbox, { ...bo.mailbox, rights: 'lr' }), NOT_PERMITTED);
     await account.append(anna.inbox, [newMessage('one')]);
   }
 });

@@ -27,6 +27,6 @@ export type MailQueries = Pick<
   | 'commandsRecordedAt'
   | 'responseTo'
 > & {
-  readonly settings: Pick<MailboxSettings, 'quota' | 'rights' | 'givenRights' | 'inactiveRights'>;
+  readonly settings: Pick<MailboxSettings, 'quota'>;
   readonly imported: Pick<MailStore['imported'], 'rows'>;
 };

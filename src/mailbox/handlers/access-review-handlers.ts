@@ -11,7 +11,7 @@ import { isInDomains } from '../../mail/domains.ts';
 import { levelOfRights, SHARE_ROLES } from '../../mail/share-levels.ts';
 import { PUBLISHED_DETAILS } from '../../settings/mailbox-settings.ts';
 import type { Collection, Mailbox } from '../../store/mail-types.ts';
-import { ANYONE } from '../../store/mailbox-state.ts';
+import { EVERYONE } from '../../store/mailbox-state.ts';
 import { type CopyHandler, type CopyStore, committed, noMailbox } from '../committed.ts';
 import { sendingEntries } from '../submissions/sending-access.ts';
 import { listed } from './listed-mailboxes.ts';
@@ -87,7 +87,6 @@ function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly
     ...access.passkeys(mailbox.id).map(credential('Passkey')),
     ...signInEntries(store, mailbox),
     ...folderRightEntries(store, mailbox, scope),
-    ...inactiveRightEntries(store, mailbox),
     ...shareEntries(store, mailbox, scope),
     ...publicationEntries(store, mailbox),
     ...ruleEntries(store, mailbox, scope),
@@ -107,22 +106,13 @@ function senderListEntries(store: CopyStore, { id, address }: Mailbox): readonly
 function folderRightEntries(store: CopyStore, mailbox: Mailbox, { domains }: Scope): readonly AccessEntry[] {
   const rights = store
     .folders(mailbox.id)
-    .flatMap(({ id, name }) => store.settings.rights(id).map((right) => ({ ...right, folder: name })));
-  return [...Map.groupBy(rights, ({ granteeId }) => granteeId)].map(([granteeId, held]) => {
-    const { address, guid: granteeGuid } = store.mailboxById(granteeId) ?? {};
-    const known = address === undefined || isInDomains(domains, address) ? address : '(outside your domains)';
-    const name = granteeId === ANYONE ? 'anyone' : (known ?? '(a removed mailbox)');
-    return { type: 'FolderRight', mailbox: mailbox.address, name, granteeGuid, details: folderList(held) };
-  });
-}
-
-function inactiveRightEntries(store: CopyStore, { id, address }: Mailbox): readonly AccessEntry[] {
-  const rights = store
-    .folders(id)
-    .flatMap((folder) => store.settings.inactiveRights(folder.id).map((right) => ({ ...right, folder: folder.name })));
+    .flatMap(({ id, name }) => store.settings.grants(id).map((grant) => ({ ...grant, folder: name })));
   return [...Map.groupBy(rights, ({ guid }) => guid)].map(([guid, held]) => {
-    const user = { name: guid, guid, granteeGuid: guid };
-    return { type: 'FolderRight', mailbox: address, ...user, details: folderList(held), suspendedBy: 'absence' };
+    const entry = { type: 'FolderRight', mailbox: mailbox.address, details: folderList(held) } as const;
+    if (guid === EVERYONE.guid) return { ...entry, name: 'anyone' };
+    const address = held[0]?.address ?? '';
+    const name = isInDomains(domains, address) ? address : '(outside your domains)';
+    return { ...entry, name, guid, granteeGuid: guid };
   });
 }
 
@@ -217,9 +207,8 @@ function delegated(entry: AccessEntry): AccessEntry {
   return { ...entry, type: 'DelegatedRule', name: what, details: [`in ${mailbox}`, details ?? []].flat().join(', ') };
 }
 
-/** Folder rights hold within one storage group. Those of `anyone` are listed with the mailbox that grants them. */
+/** The rights of `anyone` are listed with the mailbox that grants them. */
 function openedFolderEntries(store: CopyStore, request: OfMailbox): readonly AccessEntry[] {
-  const suspension = store.recipients.withGuid(request.guid) === undefined && ({ suspendedBy: 'absence' } as const);
   const held = store.settings.rightsHeldBy(request.guid);
   return [...Map.groupBy(held, ({ folder }) => folder.mailboxId)].flatMap(([ownerId, rights]) => {
     const folders = rights.map((each) => ({ ...each, folder: each.folder.name }));
@@ -232,7 +221,6 @@ function openedFolderEntries(store: CopyStore, request: OfMailbox): readonly Acc
       name: address,
       details: folderList(folders),
       mayShare,
-      ...suspension,
     };
   });
 }

@@ -9,7 +9,7 @@ import type { Mailbox } from '../mail-types.ts';
 import { ANYONE, SHARED, WHOLE_MAILBOX } from '../mailbox-state.ts';
 import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import { sendersAnnotation } from '../recipients/recipient-annotations.ts';
-import { grantsOn, planRevocations } from '../sharing/folder-rights.ts';
+import { everyonesRights, grantsOn, planRevocations } from '../sharing/folder-rights.ts';
 import {
   BY_MAILBOX,
   type DataKind,
@@ -166,9 +166,7 @@ export const folderRights: DataKind = {
   move: {
     folder: part({
       fields: { rights: text },
-      read: ({ mailboxState }, { id }: FolderPlace) => ({
-        rights: mailboxState.rights(id).find(({ granteeId }) => granteeId === ANYONE)?.rights ?? '',
-      }),
+      read: (source, { id }: FolderPlace) => ({ rights: everyonesRights(source, id) }),
       plan: (_state, { id: folderId }, { rights }) =>
         rights === '' ? [] : [{ type: 'RightsSet', folderId, granteeId: ANYONE, rights }],
     }),

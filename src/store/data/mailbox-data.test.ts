@@ -8,6 +8,7 @@ import { CHANGE_SLICE_MESSAGES, REMOVED_MAILBOX_RETENTION_MS } from '../limits.t
 import type { Mailbox } from '../mail-types.ts';
 import { ANYONE, SHARED } from '../mailbox-state.ts';
 import { planSession } from '../sign-in/plan-sign-in.ts';
+import { granteeById } from '../testing/grantees.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { ANNA, BO, idOf, letter, outboxOf } from '../testing/rules-world.ts';
 import { move } from '../testing/store-moves.ts';
@@ -71,8 +72,11 @@ async function fill(world: World): Promise<Mailbox> {
 
   await store.discovery.beginPurge(mailbox.guid, { criteria: { from: 'phish.test' } });
   await store.setSubscribed(id, 'Junk', false);
-  await settings.setRights(inbox.id, { granteeId: ANYONE, rights: 'lr' });
-  await settings.setRights(store.folderByName(idOf(world, BO), 'Sent')?.id ?? 0, { granteeId: id, rights: 'lr' });
+  await settings.setRights(inbox.id, { ...granteeById(store, ANYONE), rights: 'lr' });
+  await settings.setRights(store.folderByName(idOf(world, BO), 'Sent')?.id ?? 0, {
+    ...granteeById(store, id),
+    rights: 'lr',
+  });
   const values = [{ name: '/comment', value: Buffer.from('ours') }];
   await settings.setAnnotations([{ place: { mailboxId: id, folderId: 0, owner: SHARED }, values }]);
   await recipients.forward(id, { to: 'anna@far.test', elsewhere: ['anna@far.test'], keepsCopy: true });
@@ -188,7 +192,7 @@ test('mailbox data: removed and connected: it has the same rows; purged after a 
     // A moved user keeps her right on Bo's folder.
     const held = store.settings.rightsHeldBy(guid);
     assert.equal(held.length, Number(isMoved));
-    for (const { folder } of held) await store.settings.removeRights(folder.id, guid);
+    for (const { folder } of held) await store.settings.setRights(folder.id, { guid, address: '', rights: '' });
     assert.deepEqual(all(), empty);
     assert.deepEqual(store.folders(id), []);
     assert.equal(rowsOf(world, 'message').length, outboxOf(world).length);
@@ -219,8 +223,8 @@ test('mailbox data: revoked: what the password can set up ends, scripts stay ina
   assert.deepEqual([after['app_password'], after['passkey']], [[], []]);
   assert.deepEqual(store.scripts.of(id), [{ name: 'away', text: SCRIPT, isActive: false }]);
   assert.ok(store.recipients.account(id).generation > generation);
-  assert.deepEqual(store.settings.rights(store.folderByName(id, 'INBOX')?.id ?? 0), []);
-  assert.equal(store.settings.sharedFolders(id).length, 1, 'what Bo has granted to her stays');
+  assert.deepEqual(store.settings.grants(store.folderByName(id, 'INBOX')?.id ?? 0), []);
+  assert.equal(store.settings.sharedFolders(granteeById(store, id)).length, 1, 'what Bo has granted to her stays');
   assert.deepEqual(ownRows(world, BO), ofBo);
 });
 
@@ -229,10 +233,10 @@ test('mailbox data: revoked with more folder rights than one step takes: all of 
   const { store } = world;
   const { mailbox, inbox } = await makeMailbox(store, ANNA);
   for (const granteeId of [ANYONE, idOf(world, BO)])
-    await store.settings.setRights(inbox.id, { granteeId, rights: 'l' });
+    await store.settings.setRights(inbox.id, { ...granteeById(store, granteeId), rights: 'l' });
   for (let count = 0; count < CHANGE_SLICE_MESSAGES / 2; count++)
     await store.createFolder(mailbox.id, `INBOX/${count}`);
   const ended = await store.data.revoke(mailbox.id);
   assert.equal(ended.filter(({ kind }) => kind === 'FolderRight').length, CHANGE_SLICE_MESSAGES + 2);
-  assert.deepEqual(store.settings.sharedFolders(idOf(world, BO)), []);
+  assert.deepEqual(store.settings.sharedFolders(granteeById(store, idOf(world, BO))), []);
 });

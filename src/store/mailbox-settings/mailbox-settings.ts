@@ -1,6 +1,5 @@
 /** The settings of the mailboxes of a mounted storage group. */
 
-import { isMailFolder } from '../../mail/collection-names.ts';
 import type { ListEdit } from '../../mail/policy/sender-lists.ts';
 import type { ChangePort } from '../change-port.ts';
 import type { Folder } from '../mail-types.ts';
@@ -8,21 +7,21 @@ import type {
   Annotation,
   AnnotationChange,
   AnnotationPlace,
-  FolderRights,
+  FolderGrant,
   MailboxLimits,
   MailboxQuota,
   MailboxSettings,
+  RightsHolder,
 } from '../mailbox-state.ts';
 import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { quotaOf } from '../messages/quota.ts';
 import {
-  activeRights,
-  givenRights,
-  inactiveRights,
+  allGrantsOn,
+  mailboxRightsOf,
   planRights,
-  removalOf,
   rightsHeldBy,
   rightsOf,
+  sharedFolders,
 } from '../sharing/folder-rights.ts';
 import { planSenderLists } from './plan-sender-lists.ts';
 import { planAnnotations, planLimits, planMailboxSettings } from './plan-settings.ts';
@@ -69,52 +68,31 @@ export class StoredSettings implements MailboxSettings {
     return this.#port.state().mailboxState.quota(mailboxId)?.usedBytes ?? 0;
   }
 
-  rights(folderId: number): readonly FolderRights[] {
-    return activeRights(this.#port.state(), folderId);
-  }
-
-  givenRights(folderId: number, granteeId: number): string {
-    return givenRights(this.#port.state(), folderId, granteeId);
-  }
-
-  inactiveRights(folderId: number): ReturnType<MailboxSettings['inactiveRights']> {
-    return inactiveRights(this.#port.state(), folderId);
-  }
-
-  removeRights(folderId: number, guid: string): Promise<void> {
-    return this.#port.change(({ mailboxState }) => {
-      if (mailboxState.granted.rightsOf(folderId, guid) !== '') this.#port.record([removalOf({ folderId, guid })]);
-    });
+  grants(folderId: number): readonly FolderGrant[] {
+    return allGrantsOn(this.#port.state(), folderId);
   }
 
   rightsHeldBy(guid: string): ReturnType<MailboxSettings['rightsHeldBy']> {
     return rightsHeldBy(this.#port.state(), guid);
   }
 
-  rightsOf(folderId: number, mailboxId: number, isAnyone = true): string {
-    return rightsOf(this.#port.state(), folderId, mailboxId, isAnyone);
+  rightsOf(folderId: number, holder: RightsHolder, isColleague: boolean): string {
+    return rightsOf(this.#port.state(), folderId, holder, isColleague);
   }
 
-  setRights(folderId: number, rights: FolderRights): Promise<void> {
+  setRights(folderId: number, grant: FolderGrant): Promise<void> {
     return this.#port.change((state) => {
-      const facts = planRights(state, folderId, rights);
+      const facts = planRights(state, folderId, grant);
       if (facts.length > 0) this.#port.record(facts);
     });
   }
 
-  sharedFolders(mailboxId: number): readonly Folder[] {
-    const { mailboxState, queries } = this.#port.state();
-    const guid = queries.mailboxById(mailboxId)?.guid ?? '';
-    const granted = mailboxState.granted
-      .heldBy(guid)
-      .flatMap(({ folderId, rights }) => (rights.includes('l') ? folderId : []));
-    const ids = new Set([...mailboxState.foldersSharedWith(mailboxId), ...granted]);
-    const folders = [...ids].flatMap((id) => queries.folderById(id) ?? []);
-    const isThere = (id: number): boolean => queries.mailboxById(id) !== undefined;
-    const opened = queries.memberships.granteesOf(guid).flatMap((each) => queries.access.openTo(each));
-    const whole = [...new Set(opened)].filter((id) => id !== mailboxId && isThere(id));
-    const single = folders.filter(({ mailboxId: id }) => !whole.includes(id) && isThere(id));
-    return [...single, ...whole.flatMap((id) => queries.folders(id))].filter(isMailFolder);
+  sharedFolders(holder: RightsHolder): readonly Folder[] {
+    return sharedFolders(this.#port.state(), holder);
+  }
+
+  mailboxRightsOf(mailboxId: number, holder: RightsHolder): string {
+    return mailboxRightsOf(this.#port.state(), mailboxId, holder);
   }
 
   annotations(place: AnnotationPlace): readonly Annotation[] {

@@ -33,6 +33,7 @@ export class SettingRows {
   readonly #next: () => StatementSync;
   readonly #withItem: () => StatementSync;
   readonly #withAnyItem: () => StatementSync;
+  readonly #readers: () => StatementSync;
   readonly #insert: () => StatementSync;
   readonly #forget: () => StatementSync;
 
@@ -47,6 +48,9 @@ export class SettingRows {
     this.#withItem = database.prepareLater('SELECT mailbox FROM mailbox_setting WHERE name = ? AND instr(value, ?)');
     this.#withAnyItem = database.prepareLater(`SELECT mailbox FROM mailbox_setting WHERE name = ? AND EXISTS
       (SELECT 1 FROM json_each(mailbox_setting.value) AS item WHERE item.value IN (SELECT value FROM json_each(?)))`);
+    this.#readers = database.prepareLater(
+      `SELECT ${wholeRow('mailbox_setting')} FROM mailbox_setting WHERE name = 'readers'`,
+    );
     this.#insert = database.prepareLater('INSERT INTO mailbox_setting VALUES (?, ?, ?)');
     this.#forget = database.prepareLater('DELETE FROM mailbox_setting WHERE mailbox = ?');
   }
@@ -80,6 +84,15 @@ export class SettingRows {
     return this.#withAnyItem()
       .all('sendOnBehalf', JSON.stringify(guids))
       .map((row) => Number(row[0]));
+  }
+
+  /** Every grant of read-only access. It scans the table. */
+  allReaders(): { readonly mailboxId: number; readonly guid: string }[] {
+    return this.#database.rows
+      .all('mailbox_setting', this.#readers())
+      .flatMap(([id, , json]) =>
+        (JSON.parse(String(json)) as string[]).map((guid) => ({ mailboxId: Number(id), guid })),
+      );
   }
 
   senderLists({ id, guid }: Mailbox): CompiledLists | undefined {

@@ -8,6 +8,7 @@ import { digestApplied } from '../digest.ts';
 import { checkRows } from '../maintenance/check-database.ts';
 import { Queries } from '../queries.ts';
 import type { StorageGroup } from '../storage-group.ts';
+import { granteeById } from '../testing/grantees.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { copy, move, THERE } from '../testing/store-moves.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
@@ -30,7 +31,7 @@ function seenIn(store: StorageGroup, address: string): object {
       return { uid, flags, keywords, internalDateMs, bytes: store.body(bodyId).toString(), structure };
     });
     const { name, uidValidity, uidNext, specialUse, subscribed, unseenCount, sizeBytes } = folder;
-    const rights = store.settings.rights(folder.id);
+    const rights = store.settings.grants(folder.id);
     const untoldFrom = store.recentMarks.untoldFrom(folder);
     return { name, uidValidity, uidNext, specialUse, subscribed, unseenCount, sizeBytes, rights, untoldFrom, messages };
   });
@@ -84,7 +85,7 @@ async function furnish(store: StorageGroup): Promise<string> {
   await store.expunge(inbox.id);
   const work = await store.createFolder(mailbox.id, 'Work/2026');
   await store.move(inbox.id, UidSet.of([5]), work.id);
-  await store.settings.setRights(work.id, { granteeId: 0, rights: 'lr' });
+  await store.settings.setRights(work.id, { ...granteeById(store, 0), rights: 'lr' });
   const old = await store.createFolder(mailbox.id, 'Old');
   await store.append(old.id, [newMessage('six'), newMessage('seven')]);
   await store.deleteFolder(mailbox.id, 'Old');

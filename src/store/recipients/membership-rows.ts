@@ -8,20 +8,23 @@ import type { Mailbox } from '../mail-types.ts';
 import type { RecipientQueries } from './recipient-queries.ts';
 
 const NAMES_MEMBER = `${MEMBER_KEY} = ?`;
-const HAS_FULL_ACCESS = `EXISTS (SELECT 1 FROM mailbox AS own JOIN full_access USING (guid)
-  WHERE own.id = distribution_group.mailbox)`;
+
+/** Valid while `accounts.changedLsn` is `lsn`. */
+interface Cache {
+  readonly lsn: number;
+  /** By user. */
+  readonly grantees: Map<string, readonly string[]>;
+  readers?: ReadonlyMap<string, readonly { readonly mailboxId: number }[]>;
+}
 
 export class MembershipRows {
   readonly #queries: RecipientQueries;
   readonly #elsewhere: TableRows;
-  /** By user. It is valid while `accounts.changedLsn` is `lsn`. */
-  #cache: { readonly lsn: number; readonly grantees: Map<string, readonly string[]> | undefined } | undefined;
-  readonly #groups: TableRows;
+  #cache: Cache | undefined;
 
   constructor(database: Database, queries: RecipientQueries) {
     this.#queries = queries;
     this.#elsewhere = new TableRows(database, 'recipient_elsewhere');
-    this.#groups = new TableRows(database, 'distribution_group');
   }
 
   /** Direct memberships only. */
@@ -48,16 +51,25 @@ export class MembershipRows {
     return all;
   }
 
-  /** The GUIDs whose full access puts a mailbox into this user's folder list. Each use of a shared folder asks. */
+  /** The user's GUID, and those of her groups. Each use of a shared folder asks. */
   granteesOf(userGuid: string): readonly string[] {
+    const { grantees } = this.#current();
+    const guids = grantees.get(userGuid) ?? [...this.withGroups([userGuid])];
+    grantees.set(userGuid, guids);
+    return guids;
+  }
+
+  /** The ids of the mailboxes to which this user or group has read-only access, including removed ones. */
+  readableBy(guid: string): readonly number[] {
+    const cache = this.#current();
+    cache.readers ??= Map.groupBy(this.#queries.settings.allReaders(), (reader) => reader.guid);
+    return cache.readers.get(guid)?.map(({ mailboxId }) => mailboxId) ?? [];
+  }
+
+  #current(): Cache {
     const lsn = this.#queries.accounts.changedLsn;
-    if (this.#cache?.lsn !== lsn) {
-      const isUsed = this.#groups.where(HAS_FULL_ACCESS).length > 0;
-      this.#cache = { lsn, grantees: isUsed ? new BoundedMap(CACHED_GRANTEES) : undefined };
-    }
-    const { grantees } = this.#cache;
-    if (grantees?.has(userGuid) === false) grantees.set(userGuid, [...this.withGroups([userGuid])]);
-    return grantees?.get(userGuid) ?? [userGuid];
+    if (this.#cache?.lsn !== lsn) this.#cache = { lsn, grantees: new BoundedMap(CACHED_GRANTEES) };
+    return this.#cache;
   }
 
   hasFullAccess(mailboxId: number, userGuid: string): boolean {

@@ -8,6 +8,7 @@ export interface RecipientQueries {
   readonly recipients: RecipientRows;
   readonly accounts: AccountRows;
   readonly access: AccessRows;
+  readonly settings: { allReaders(): readonly { readonly mailboxId: number; readonly guid: string }[] };
   mailboxById(id: number): Mailbox | undefined;
   mailboxByGuid(guid: string): { readonly mailbox: Mailbox } | undefined;
 }

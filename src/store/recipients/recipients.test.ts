@@ -6,6 +6,7 @@ import { FLAG_DELETED } from '../../mail/flags.ts';
 import { SCHEMA_VERSION, SCHEMA_VERSION_WITH_RECIPIENTS } from '../database/schema.ts';
 import { digestApplied } from '../digest.ts';
 import { checkRows } from '../maintenance/check-database.ts';
+import { granteeById } from '../testing/grantees.ts';
 import { asOldData } from '../testing/old-data.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
 
@@ -87,7 +88,7 @@ test('people: removed: not there for anybody, its addresses are free, and it com
   const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
   const { mailbox: guest } = await makeMailbox(store, 'guest@example.test');
   await store.recipients.rename(mailbox.id, { added: ['info@example.test', 'a@example.test'] });
-  await store.settings.setRights(inbox.id, { granteeId: guest.id, rights: 'lr' });
+  await store.settings.setRights(inbox.id, { ...guest, rights: 'lr' });
   await store.append(inbox.id, [newMessage('one')]);
   const events: string[] = [];
   store.listen(inbox.id, ({ type }) => events.push(type));
@@ -98,7 +99,7 @@ test('people: removed: not there for anybody, its addresses are free, and it com
     store.mailboxes().map(({ id }) => store.recipients.addressesOf(id)),
     [[]],
   );
-  assert.deepEqual(store.settings.sharedFolders(guest.id), []);
+  assert.deepEqual(store.settings.sharedFolders(granteeById(store, guest.id)), []);
   assert.equal(await deliverTo(world, 1, 'anna@example.test'), 'MailboxUnknown');
   await assert.rejects(store.setCredential(mailbox.id, 'x'), hasCode('MailboxNotFound'));
   await assert.rejects(store.recipients.remove(mailbox.id), hasCode('MailboxNotFound'));
@@ -137,7 +138,7 @@ test('people: removed 30 days ago: gone for good with everything, step by step, 
   const { store, clock } = world;
   const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
   const { mailbox: other, inbox: kept } = await makeMailbox(store, 'bo@example.test');
-  await store.settings.setRights(kept.id, { granteeId: mailbox.id, rights: 'lr' });
+  await store.settings.setRights(kept.id, { ...mailbox, rights: 'lr' });
   await store.recipients.rename(mailbox.id, { added: ['a@example.test'] });
   await store.deliver(newDelivery(1, ['anna@example.test', 'bo@example.test']));
   await store.append(inbox.id, [newMessage('one', { flags: FLAG_DELETED }), newMessage('two')]);
@@ -153,7 +154,7 @@ test('people: removed 30 days ago: gone for good with everything, step by step, 
   assert.equal(store.recipients.removed().length, 1);
   assert.ok((await serve(1)) > 2);
   assert.deepEqual([store.recipients.removed(), store.mailboxes().map(({ id }) => id)], [[], [other.id]]);
-  assert.deepEqual([[...store.uids(kept.id)], store.settings.rights(kept.id)], [[1], []]);
+  assert.deepEqual([[...store.uids(kept.id)], store.settings.grants(kept.id)], [[1], []]);
   world.database.writeTally();
   assert.deepEqual(checkRows({ connection: world.database.connection, name: 'x', sizeBytes: 0 }), []);
   const left = world.database.connection

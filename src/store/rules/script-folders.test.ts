@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { digestApplied } from '../digest.ts';
 import { ANYONE } from '../mailbox-state.ts';
+import { granteeById } from '../testing/grantees.ts';
 import { ANNA, BO, idOf, letter, mailOf, rulesWorld, setScript, takenOver } from '../testing/rules-world.ts';
 import type { World } from '../testing/store-world.ts';
 
@@ -11,7 +12,7 @@ const NOTICE = 'INBOX: Your mail rules failed';
 
 function share(world: World, granteeId: number, rights: string): Promise<void> {
   const inbox = world.store.folderByName(idOf(world, INFO), 'INBOX') ?? assert.fail();
-  return world.store.settings.setRights(inbox.id, { granteeId, rights });
+  return world.store.settings.setRights(inbox.id, { ...granteeById(world.store, granteeId), rights });
 }
 
 const namesOf = (world: World, address: string) => world.store.folders(idOf(world, address)).map(({ name }) => name);

@@ -57,8 +57,9 @@ export class ScriptFolders {
     if (folder.mailboxId === this.#mailboxId) return ALL_RIGHTS;
     const addressOf = (id: number): string => this.#present.queries.mailboxById(id)?.address ?? '';
     const customers = this.#site.customers?.() ?? {};
-    const isAnyone = !areSeparated(customers, addressOf(this.#mailboxId), addressOf(folder.mailboxId));
-    return rightsOf(this.#present, folder.id, this.#mailboxId, isAnyone);
+    const isColleague = !areSeparated(customers, addressOf(this.#mailboxId), addressOf(folder.mailboxId));
+    const guid = this.#present.queries.mailboxById(this.#mailboxId)?.guid ?? '';
+    return rightsOf(this.#present, folder.id, { guid, groups: [] }, isColleague);
   }
 
   #folderAt({ mailboxId, name }: FolderPlace): Folder | undefined {

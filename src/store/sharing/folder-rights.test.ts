@@ -4,9 +4,10 @@ import { SCHEMA_VERSION_WITH_GRANTED_RIGHTS } from '../database/migrations.ts';
 import { digestApplied } from '../digest.ts';
 import type { Fact } from '../facts.ts';
 import { MAX_RIGHTS, REMOVED_MAILBOX_RETENTION_MS } from '../limits.ts';
-import { ANYONE } from '../mailbox-state.ts';
+import { EVERYONE } from '../mailbox-state.ts';
 import { Queries } from '../queries.ts';
 import type { StorageGroup } from '../storage-group.ts';
+import { granteeById } from '../testing/grantees.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { activated, asOldData, without } from '../testing/old-data.ts';
 import { move } from '../testing/store-moves.ts';
@@ -24,8 +25,8 @@ const inboxIn = (store: StorageGroup): number => store.folderByName(idOf(store, 
 
 /** What the user at `address` may do in Anna's inbox, and how many shared folders that user's list has. */
 function accessOf(store: StorageGroup, address: string): readonly [string, number] {
-  const id = idOf(store, address);
-  return [store.settings.rightsOf(inboxIn(store), id), store.settings.sharedFolders(id).length];
+  const holder = granteeById(store, idOf(store, address));
+  return [store.settings.rightsOf(inboxIn(store), holder, true), store.settings.sharedFolders(holder).length];
 }
 
 /** Anna shares her inbox with Bo. */
@@ -33,7 +34,7 @@ async function sharing() {
   const world = worldOf(1);
   const { store } = world;
   const [{ mailbox: anna }, { mailbox: bo }] = [await makeMailbox(store, ANNA), await makeMailbox(store, BO)];
-  await store.settings.setRights(inboxIn(store), { granteeId: bo.id, rights: 'lr' });
+  await store.settings.setRights(inboxIn(store), { ...bo, rights: 'lr' });
   return { world, store, anna, bo };
 }
 
@@ -63,15 +64,15 @@ async function purge({ store, clock }: World): Promise<void> {
   }
 }
 
-test('folder rights: owner and user move in either order: the right is suspended, and then works again', async () => {
+test('folder rights: owner and user move in either order: the right holds throughout', async () => {
   for (const isOwnerFirst of [true, false]) {
     const { world, store, anna, bo } = await sharing();
     const there = await otherGroup();
     await move(store, there, (isOwnerFirst ? anna : bo).guid);
     await purge(world);
     const home = isOwnerFirst ? there : store;
-    const entry = { guid: bo.guid, address: BO, rights: 'lr', isRemoved: false };
-    assert.deepEqual([home.settings.rights(inboxIn(home)), home.settings.inactiveRights(inboxIn(home))], [[], [entry]]);
+    assert.deepEqual(home.settings.grants(inboxIn(home)), [{ guid: bo.guid, address: BO, rights: 'lr' }]);
+    assert.equal(home.settings.rightsOf(inboxIn(home), { guid: bo.guid, groups: [] }, true), 'lr');
     assert.deepEqual([store.departing.tied(), there.departing.tied()], [[], []]);
     await home.createFolder(idOf(home, ANNA), 'INBOX/Plans');
     await move(store, there, (isOwnerFirst ? bo : anna).guid);
@@ -95,12 +96,11 @@ test('folder rights: the user is removed: a newcomer gets nothing, an undelete r
   await store.recipients.remove(bo.id);
   await makeMailbox(store, BO);
   assert.deepEqual(accessOf(store, BO), ['', 0]);
-  assert.equal(store.settings.inactiveRights(inboxIn(store))[0]?.isRemoved, true);
   await store.recipients.bringBack(bo.id, CY);
   assert.deepEqual(accessOf(store, CY), ['lr', 1]);
   await store.recipients.remove(bo.id);
   await purge(world);
-  assert.deepEqual([store.settings.inactiveRights(inboxIn(store)), store.settings.rightsHeldBy(bo.guid)], [[], []]);
+  assert.deepEqual([store.settings.grants(inboxIn(store)), store.settings.rightsHeldBy(bo.guid)], [[], []]);
 });
 
 test('folder rights: stored by local ids: the migration keeps them, except those that a move has ended', async () => {
@@ -110,19 +110,19 @@ test('folder rights: stored by local ids: the migration keeps them, except those
     await makeMailbox(today.store, CY),
     await makeMailbox(today.store, 'di@x.test'),
   ];
-  for (const granteeId of [moved.id, removed.id])
-    await today.store.settings.setRights(inbox, { granteeId, rights: 'lri' });
-  await today.store.settings.setRights(inbox, { granteeId: ANYONE, rights: 'p' });
+  for (const grantee of [moved, removed]) await today.store.settings.setRights(inbox, { ...grantee, rights: 'lri' });
+  await today.store.settings.setRights(inbox, { ...EVERYONE, rights: 'p' });
   await today.store.recipients.remove(removed.id);
   await move(today.store, await otherGroup(), moved.guid);
   const world = activated(withRightsByIds(today));
   const { store } = world;
   assert.deepEqual(accessOf(store, BO), ['lrp', 1]);
-  assert.deepEqual(store.settings.inactiveRights(inbox), [
-    { guid: removed.guid, address: removed.address, rights: 'lri', isRemoved: true },
-  ]);
+  assert.deepEqual(
+    new Set(store.settings.grants(inbox).map(({ guid }) => guid)),
+    new Set([EVERYONE.guid, bo.guid, removed.guid]),
+  );
   assert.equal(rebuild(world).digest, digestApplied(world.database).sha256);
-  await store.settings.setRights(inbox, { granteeId: bo.id, rights: '' });
+  await store.settings.setRights(inbox, { ...bo, rights: '' });
   assert.deepEqual(accessOf(store, BO), ['p', 0]);
 });
 
@@ -130,10 +130,11 @@ test('folder rights: the user of a stored right was lost: the migration keeps th
   const old = withRightsByIds((await sharing()).world);
   old.database.connection.exec(`INSERT INTO folder_right VALUES (${inboxIn(old.store)}, 99, 'lr')`);
   const { store } = activated(old);
-  const [entry] = store.settings.inactiveRights(inboxIn(store));
-  assert.deepEqual([entry?.address, entry?.rights], ['', 'lr']);
-  await store.settings.removeRights(inboxIn(store), entry?.guid ?? '');
-  assert.deepEqual(store.settings.inactiveRights(inboxIn(store)), []);
+  const lost = () => store.settings.grants(inboxIn(store)).filter(({ address }) => address === '');
+  const [entry = assert.fail()] = lost();
+  assert.equal(entry.rights, 'lr');
+  await store.settings.setRights(inboxIn(store), { ...entry, rights: '' });
+  assert.deepEqual(lost(), []);
 });
 
 test('folder rights: many levels inherit many grantees: every level has them all, and no change has many records', async () => {
@@ -141,7 +142,7 @@ test('folder rights: many levels inherit many grantees: every level has them all
   const grantees = MAX_RIGHTS / 5;
   for (let number = 1; number < grantees; number++) {
     const { mailbox } = await makeMailbox(store, `user${number}@example.test`);
-    await store.settings.setRights(inboxIn(store), { granteeId: mailbox.id, rights: 'lr' });
+    await store.settings.setRights(inboxIn(store), { ...mailbox, rights: 'lr' });
   }
   const names = Array.from({ length: 12 }, (_, depth) => `INBOX${'/a'.repeat(depth + 1)}`);
   const existing = () => names.flatMap((name) => store.folderByName(anna.id, name) ?? []);
@@ -150,7 +151,7 @@ test('folder rights: many levels inherit many grantees: every level has them all
   assert.equal(existing().length, 1);
   assert.equal((await creation).name, names.at(-1));
   assert.deepEqual(
-    existing().map(({ id }) => store.settings.rights(id).length),
+    existing().map(({ id }) => store.settings.grants(id).length),
     names.map(() => grantees),
   );
 });

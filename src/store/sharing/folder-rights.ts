@@ -1,7 +1,6 @@
 /**
- * Who has which rights on a folder, over both tables that hold them (granted-rights.ts). A session reaches only the
- * folders of its own storage group, so a user's rights are in effect while that user's mailbox is in use here.
- * The shares of calendars and address books are in effect wherever the user is, so they tie no mailboxes.
+ * Who has which rights on a folder, over both tables that hold them (granted-rights.ts). Users and groups are named by
+ * GUID, so their rights hold wherever their mailboxes are.
  */
 
 import { Problem } from '../../base/problem.ts';
@@ -11,38 +10,32 @@ import type { Fact, FactOf } from '../facts.ts';
 import { folderOrProblem } from '../folders/plan-folders.ts';
 import { MAX_RIGHTS } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-types.ts';
-import { ALL_RIGHTS, ANYONE, DELEGATE_RIGHTS, type FolderRights, type InactiveRights } from '../mailbox-state.ts';
-import { quotaOf } from '../messages/quota.ts';
+import {
+  ALL_RIGHTS,
+  ANYONE,
+  DELEGATE_RIGHTS,
+  EVERYONE,
+  type FolderGrant,
+  READER_RIGHTS,
+  type RightsHolder,
+} from '../mailbox-state.ts';
 import type { PlanContext } from '../plan-context.ts';
 import type { GrantedRight } from './granted-rights.ts';
 
 type Source = Pick<PlanContext, 'queries' | 'mailboxState'>;
 
-/** The rights of `anyone` and of the users whose mailboxes are in use here. */
-export function activeRights({ queries, mailboxState }: Source, folderId: number): FolderRights[] {
-  const granted = mailboxState.granted.onFolder(folderId).flatMap(({ guid, rights }) => {
-    const user = queries.mailboxByGuid(guid);
-    return user?.isRemoved === false ? { granteeId: user.mailbox.id, rights } : [];
-  });
-  return [...mailboxState.rights(folderId), ...granted].sort((one, other) => one.granteeId - other.granteeId);
+/** Those of EVERYONE come first. */
+export function allGrantsOn(source: Source, folderId: number): FolderGrant[] {
+  const rights = everyonesRights(source, folderId);
+  const named = grantsOn(source, folderId).map(({ folderId: _id, ...grant }) => grant);
+  return rights === '' ? named : [{ ...EVERYONE, rights }, ...named];
 }
 
-/** One grantee's entry of `activeRights`, without reading the other users' entries. Empty if there is none. */
-export function givenRights({ queries, mailboxState }: Source, folderId: number, granteeId: number): string {
-  const byId = mailboxState.rights(folderId).find((each) => each.granteeId === granteeId);
-  return byId?.rights ?? mailboxState.granted.rightsOf(folderId, queries.mailboxById(granteeId)?.guid ?? '');
+export function everyonesRights({ mailboxState }: Source, folderId: number): string {
+  return mailboxState.rights(folderId).find(({ granteeId }) => granteeId === ANYONE)?.rights ?? '';
 }
 
-export function inactiveRights({ queries, mailboxState }: Source, folderId: number): InactiveRights[] {
-  return mailboxState.granted.onFolder(folderId).flatMap(({ guid, address, rights }) => {
-    const user = queries.mailboxByGuid(guid);
-    if (user?.isRemoved === false) return [];
-    const isRemoved = user !== undefined && !hasMoved({ queries }, user.mailbox.id);
-    return { guid, address: user?.mailbox.address ?? address, rights, isRemoved };
-  });
-}
-
-/** The rights of all single users by GUID, each with the newest address that this storage group knows. */
+/** The rights of users and groups, each with the newest address that this storage group knows. */
 export function grantsOn({ queries, mailboxState }: Source, folderId: number): GrantedRight[] {
   const unmigrated = mailboxState.rights(folderId).flatMap(({ granteeId, rights }) => {
     const user = queries.mailboxById(granteeId);
@@ -53,15 +46,10 @@ export function grantsOn({ queries, mailboxState }: Source, folderId: number): G
   });
 }
 
-/**
- * The user's rights on the mail folders of mailboxes in use here, wherever the user is. Excludes the rights of
- * `anyone`.
- */
+/** What a user or group was granted on the mail folders of mailboxes in use here. */
 export function rightsHeldBy(source: Source, guid: string): { readonly folder: Folder; readonly rights: string }[] {
   const { queries, mailboxState } = source;
-  const user = queries.mailboxByGuid(guid);
-  const byId = user?.isRemoved === false ? mailboxState.rightsHeldBy(user.mailbox.id) : [];
-  return [...byId, ...mailboxState.granted.heldBy(guid)].flatMap(({ folderId, rights }) => {
+  return mailboxState.granted.heldBy(guid).flatMap(({ folderId, rights }) => {
     const folder = queries.folderById(folderId);
     return folder && isMailFolder(folder) && queries.mailboxById(folder.mailboxId) ? { folder, rights } : [];
   });
@@ -70,75 +58,57 @@ export function rightsHeldBy(source: Source, guid: string): { readonly folder: F
 /** The number of folders whose sharing would stop working if this mailbox left the storage group. */
 export function tiedFolderCount(source: Source, { id, guid }: Mailbox): number {
   const { queries } = source;
-  const isInUse = ({ granteeId }: FolderRights): boolean => queries.mailboxById(granteeId) !== undefined;
-  const own = queries
-    .folders(id)
-    .filter((folder) => isMailFolder(folder) && activeRights(source, folder.id).some(isInUse));
+  const isInUse = (grant: FolderGrant): boolean => queries.mailboxByGuid(grant.guid)?.isRemoved === false;
+  const own = queries.folders(id).filter((folder) => isMailFolder(folder) && grantsOn(source, folder.id).some(isInUse));
   return own.length + rightsHeldBy(source, guid).length;
 }
 
 /** The GUIDs of each owner and user between whom a right is in effect. */
 export function sharingPairs({ queries, mailboxState }: Source): { readonly owner: string; readonly user: string }[] {
-  return [...mailboxState.sharingPairs(), ...mailboxState.granted.pairs()].flatMap((ids) => {
+  return mailboxState.granted.pairs().flatMap((ids) => {
     const [owner, user] = ids.map((id) => queries.mailboxById(id)?.guid);
     return owner === undefined || user === undefined ? [] : { owner, user };
   });
 }
 
-/**
- * Returns no facts if nothing changes.
- * Problem('FolderNotFound' | 'MailboxNotFound' | 'RightsInvalid' | 'TooManyRights')
- */
-export function planRights(state: PlanContext, folderId: number, wanted: FolderRights): Fact[] {
-  const { granteeId } = wanted;
-  const { mailboxId } = folderOrProblem(state, folderId);
-  if (granteeId !== ANYONE) quotaOf(state, granteeId);
-  const rights = inOrder(wanted.rights);
-  if (granteeId === mailboxId || wanted.rights.split('').some((right) => !ALL_RIGHTS.includes(right)))
+/** Returns no facts if nothing changes. Problem('FolderNotFound' | 'RightsInvalid' | 'TooManyRights') */
+export function planRights(state: PlanContext, folderId: number, wanted: FolderGrant): Fact[] {
+  const owner = state.queries.mailboxById(folderOrProblem(state, folderId).mailboxId);
+  if (wanted.guid === owner?.guid || wanted.rights.split('').some((right) => !ALL_RIGHTS.includes(right)))
     throw new Problem('RightsInvalid', 'Cannot set the rights: these cannot be given, or not to this mailbox.');
-  const before = givenRights(state, folderId, granteeId);
+  const [rights, grants] = [inOrder(wanted.rights), allGrantsOn(state, folderId)];
+  const before = grants.find(({ guid }) => guid === wanted.guid)?.rights ?? '';
   if (before === rights) return [];
-  const { mailboxState } = state;
-  if (
-    before === '' &&
-    mailboxState.rights(folderId).length + mailboxState.granted.onFolder(folderId).length >= MAX_RIGHTS
-  )
+  if (before === '' && grants.length >= MAX_RIGHTS)
     throw new Problem(
       'TooManyRights',
       `Cannot set the rights: ${MAX_RIGHTS} users may have rights in one folder. Remove some first.`,
     );
-  return factsOf(state, folderId, { granteeId, rights });
+  return [factOf(folderId, { ...wanted, rights })];
 }
 
-function factsOf({ queries }: PlanContext, folderId: number, { granteeId, rights }: FolderRights): Fact[] {
-  if (granteeId === ANYONE) return [{ type: 'RightsSet', folderId, granteeId, rights }];
-  const user = queries.mailboxById(granteeId);
-  return user === undefined
-    ? []
-    : [{ type: 'RightsGranted', folderId, guid: user.guid, address: user.address, rights }];
+function factOf(folderId: number, { guid, address, rights }: FolderGrant): Fact {
+  if (guid === EVERYONE.guid) return { type: 'RightsSet', folderId, granteeId: ANYONE, rights };
+  return { type: 'RightsGranted', folderId, guid, address, rights };
 }
 
 export function removalOf({ folderId, guid }: Pick<GrantedRight, 'folderId' | 'guid'>): FactOf<'RightsGranted'> {
   return { type: 'RightsGranted', folderId, guid, address: '', rights: '' };
 }
 
-/** One list of facts for each entry of the folder, in effect or not. */
+/** One list of facts for each entry of the folder. */
 export function planRevocations(state: PlanContext, folderId: number): Fact[][] {
-  const active = activeRights(state, folderId).map((each) => factsOf(state, folderId, { ...each, rights: '' }));
-  return [...active, ...inactiveRights(state, folderId).map(({ guid }) => [removalOf({ folderId, guid })])];
+  return allGrantsOn(state, folderId).map((grant) => [factOf(folderId, { ...grant, rights: '' })]);
 }
 
-/** A new folder starts with the rights of its parent. Those that are not in effect now are among them. */
+/** A new folder starts with the rights of its parent. */
 export function inheritedRights(state: PlanContext, created: FactOf<'FoldersCreated'>): Fact[] {
   const [top] = created.folders;
   const parentName = top === undefined ? undefined : parentNames(top.name).at(-1);
   const parent = parentName && state.queries.folderByName(created.mailboxId, parentName);
   if (!parent) return [];
-  const [active, inactive] = [activeRights(state, parent.id), inactiveRights(state, parent.id)];
-  return created.folders.flatMap(({ id: folderId }) => [
-    ...active.flatMap((each) => factsOf(state, folderId, each)),
-    ...inactive.map(({ guid, address, rights }): Fact => ({ type: 'RightsGranted', folderId, guid, address, rights })),
-  ]);
+  const grants = allGrantsOn(state, parent.id);
+  return created.folders.flatMap(({ id }) => grants.map((grant) => factOf(id, grant)));
 }
 
 /** The rights of a mailbox that is about to be purged. What a move has left here is purged without them. */
@@ -159,20 +129,42 @@ export function inOrder(rights: string): string {
     .join('');
 }
 
-/** All rights of a mailbox on a folder. `isAnyone`: whether those of `anyone` count. */
-export function rightsOf(
-  { mailboxState, queries }: PlanContext,
-  folderId: number,
-  mailboxId: number,
-  isAnyone: boolean,
-): string {
-  const ownerId = queries.folderById(folderId)?.mailboxId;
-  if (ownerId === mailboxId) return ALL_RIGHTS;
-  const guid = queries.mailboxById(mailboxId)?.guid ?? '';
-  const delegated = queries.memberships.hasFullAccess(ownerId ?? 0, guid) ? DELEGATE_RIGHTS : '';
-  const grantees = isAnyone ? [mailboxId, ANYONE] : [mailboxId];
-  const given = mailboxState.rights(folderId).filter(({ granteeId }) => grantees.includes(granteeId));
-  return inOrder(
-    [delegated, mailboxState.granted.rightsOf(folderId, guid), ...given.map(({ rights }) => rights)].join(''),
-  );
+/** The GUIDs of the user and of all her groups. */
+function guidsOf({ queries }: Source, { guid, groups }: RightsHolder): readonly string[] {
+  const here = queries.memberships.granteesOf(guid);
+  return groups.length === 0 ? here : [...new Set([...here, ...groups])];
+}
+
+/** What an administrator has granted the user on the whole mailbox. */
+export function mailboxRightsOf(source: Source, mailboxId: number, holder: RightsHolder): string {
+  const { access, memberships } = source.queries;
+  const guids = guidsOf(source, holder);
+  if (access.delegatesOf(mailboxId).some((guid) => guids.includes(guid))) return DELEGATE_RIGHTS;
+  return guids.some((guid) => memberships.readableBy(guid).includes(mailboxId)) ? READER_RIGHTS : '';
+}
+
+/** All rights of a user on a folder. Those of EVERYONE and of groups count only for a colleague of the owner. */
+export function rightsOf(source: Source, folderId: number, holder: RightsHolder, isColleague: boolean): string {
+  const { queries, mailboxState } = source;
+  const owner = queries.mailboxById(queries.folderById(folderId)?.mailboxId ?? 0);
+  if (owner === undefined) return '';
+  if (owner.guid === holder.guid) return ALL_RIGHTS;
+  const given = mailboxState.granted.rightsOf(folderId, isColleague ? guidsOf(source, holder) : [holder.guid]);
+  const everyones = isColleague ? everyonesRights(source, folderId) : '';
+  return inOrder(mailboxRightsOf(source, owner.id, holder) + given + everyones);
+}
+
+/** The mail folders of others that the user may list, provided that their owners are colleagues. */
+export function sharedFolders(source: Source, holder: RightsHolder): Folder[] {
+  const { queries, mailboxState } = source;
+  const guids = guidsOf(source, holder);
+  const isOthers = (id: number): boolean => (queries.mailboxById(id)?.guid ?? holder.guid) !== holder.guid;
+  const opened = guids.flatMap((guid) => [...queries.access.openTo(guid), ...queries.memberships.readableBy(guid)]);
+  const whole = new Set(opened.filter(isOthers));
+  const granted = guids.flatMap((guid) => mailboxState.granted.heldBy(guid));
+  const listed = granted.flatMap(({ folderId, rights }) => (rights.includes('l') ? folderId : []));
+  const single = [...new Set([...mailboxState.foldersListedToAnyone(), ...listed])]
+    .flatMap((id) => queries.folderById(id) ?? [])
+    .filter(({ mailboxId }) => !whole.has(mailboxId) && isOthers(mailboxId));
+  return [...single, ...[...whole].flatMap((id) => queries.folders(id))].filter(isMailFolder);
 }

@@ -1,6 +1,6 @@
 /**
- * The table `granted_right`: the rights of single users on folders, by the user's GUID. A row does not depend on where
- * that user is, so it outlasts a move of either side. The rights of `anyone` stay in `folder_right`, as do all rights
+ * The table `granted_right`: the rights of users and groups on folders, by their GUIDs. A row does not depend on where
+ * the grantee is, so it outlasts a move of either side. The rights of `anyone` stay in `folder_right`, as do all rights
  * in a database from before this table.
  */
 import type { StatementSync } from 'node:sqlite';
@@ -32,8 +32,14 @@ export class GrantedRights {
     return this.#rows.where('guid = ?', guid).map(grantedRightOf);
   }
 
-  rightsOf(folderId: number, guid: string): string {
-    return this.#rows.where('folder = ? AND guid = ?', folderId, guid).map(grantedRightOf)[0]?.rights ?? '';
+  /** The letters of all these users and groups, in no order. */
+  rightsOf(folderId: number, guids: readonly string[]): string {
+    const rows = this.#rows.where(
+      'folder = ? AND guid IN (SELECT value FROM json_each(?))',
+      folderId,
+      JSON.stringify(guids),
+    );
+    return rows.map((row) => grantedRightOf(row).rights).join('');
   }
 
   /** The ids of each owner and grantee of a mail folder that this storage group has both of, in use or not. */

@@ -21,12 +21,13 @@ export const share: Operation = {
       scene.transcript.push(`${name}> SETACL INBOX ${address} "${rights}"`);
       const account = await scene.open(owner);
       const inbox = present(account.findFolder('INBOX', 'a'), 'The owner has all rights');
-      const granteeId = account.granteeId(inbox, address);
+      const found = account.findGrantee(address);
+      const named = found && account.mayGrantTo(inbox, found) ? found : undefined;
       const isKnown = canShare(scene.model, owner, user);
-      if (isKnown !== (granteeId !== undefined))
+      if (isKnown !== (named !== undefined))
         throw new Mismatch('command', `SETACL must ${isKnown ? 'succeed' : 'be refused'}`);
-      if (granteeId === undefined) return scene.remark('refused');
-      await scene.world.finish(account.setRights(inbox, { granteeId, rights }));
+      if (named === undefined) return scene.remark('refused');
+      await scene.world.finish(account.setRights(inbox, { ...named, rights }));
       owner.readers[rights === '' ? 'delete' : 'add'](user);
       scene.model.grants.push({ user, on: owner });
     };

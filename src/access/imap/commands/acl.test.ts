@@ -180,7 +180,7 @@ test('acl: metadata and quota of a folder of another mailbox: shared values need
   assert.equal(await code(ann, `APPEND ${INBOX} ${literal('three')}`), 'NO OVERQUOTA');
 });
 
-test('acl: the user has moved, and a newcomer has the address: the entry is shown as inactive and can only be deleted', async () => {
+test('acl: the user has moved, and a newcomer has the address: the entry is shown by its GUID', async () => {
   const world = await makeWorld();
   const { store } = world;
   const jo = new Client(world);
@@ -188,12 +188,11 @@ test('acl: the user has moved, and a newcomer has the address: the entry is show
   const { guid } = await create();
   await jo.say(`a SETACL INBOX ${ANN} lr`, `a SETACL Sent ${ANN} lr`);
   await store.departing.leave(guid, store.departing.describe(guid).digest, 'Second');
-  assert.equal(await code(jo, `DELETEACL Sent ${ANN}`), 'OK');
+  assert.equal(await code(jo, `DELETEACL Sent inactive:${guid}`), 'OK');
   assert.doesNotMatch(await jo.say('a GETACL Sent'), /inactive/);
   const newcomer = new Client(world, { mailboxId: (await create()).id });
-  const identifier = `inactive:${guid}:${ANN}`;
+  const identifier = `inactive:${guid}`;
   assert.match(await jo.say('a GETACL INBOX'), new RegExp(`lrswipkxteacd "?${identifier}"? lr\n`));
-  assert.equal(await code(jo, `SETACL INBOX ${identifier} lrw`), 'NO CANNOT');
   assert.match(await code(newcomer, `SELECT ${INBOX}`), /^NO/);
   assert.equal(await code(jo, `DELETEACL INBOX ${identifier}`), 'OK');
   assert.doesNotMatch(await jo.say('a GETACL INBOX'), /inactive/);

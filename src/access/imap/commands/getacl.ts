@@ -4,7 +4,7 @@ import { ALL_RIGHTS } from '../../../store/mailbox-state.ts';
 import { hasAny } from '../../../store/sharing/rights.ts';
 import { defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
-import { granteeOf, identifierOf, inactiveIdentifier, inactiveNamed, printRights } from '../syntax/acl-rights.ts';
+import { granteeOf, identifierOf, printRights } from '../syntax/acl-rights.ts';
 import { existingFolder, printFolderName, readFolderName } from '../syntax/folder-name.ts';
 import { astring, line } from '../wire/print.ts';
 
@@ -13,13 +13,9 @@ export const getAcl = defineCommand({
   parse: readFolderName,
   run: (session, name) => {
     const folder = existingFolder(session, name, { needs: 'a' });
-    const entries = [{ granteeId: folder.mailboxId, rights: ALL_RIGHTS }, ...session.store.settings.rights(folder.id)];
-    const printed = entries.flatMap(({ granteeId, rights }) => {
-      const identifier = identifierOf(session, granteeId);
-      return identifier === undefined ? [] : [`${astring(identifier)} ${printRights(rights)}`];
-    });
-    for (const entry of session.store.settings.inactiveRights(folder.id))
-      printed.push(`${astring(inactiveIdentifier(entry))} ${printRights(entry.rights)}`);
+    const owner = session.store.mailboxById(folder.mailboxId);
+    const entries = [...(owner ? [{ ...owner, rights: ALL_RIGHTS }] : []), ...session.account.grants(folder)];
+    const printed = entries.map((entry) => `${astring(identifierOf(session, entry))} ${printRights(entry.rights)}`);
     session.out.text(line(`* ACL ${printFolderName(session, name)} ${printed.join(' ')}`));
     return {};
   },
@@ -31,8 +27,7 @@ export const listRights = defineCommand({
   parse: (args) => ({ name: readFolderName(args), identifier: args.astring() }),
   run: (session, { name, identifier }) => {
     const folder = existingFolder(session, name, { needs: 'a' });
-    const isInactive = inactiveNamed(session, folder, identifier).length > 0;
-    const isOwner = !isInactive && granteeOf(session, folder, identifier) === folder.mailboxId;
+    const isOwner = granteeOf(session, folder, identifier).guid === session.store.mailboxById(folder.mailboxId)?.guid;
     const rights = isOwner ? printRights(ALL_RIGHTS) : `"" ${[...ALL_RIGHTS.split(''), 'c', 'd'].join(' ')}`;
     session.out.text(line(`* LISTRIGHTS ${printFolderName(session, name)} ${astring(identifier)} ${rights}`));
     return {};

@@ -2,9 +2,8 @@
 
 import type { Folder } from '../../../store/mail-types.ts';
 import { type Completion, defineCommand } from '../command.ts';
-import { CommandRefused } from '../errors.ts';
 import type { SessionContext } from '../session-context.ts';
-import { changedRights, granteeOf, inactiveNamed, parseRights, type RightsChange } from '../syntax/acl-rights.ts';
+import { changedRights, granteeOf, parseRights, type RightsChange } from '../syntax/acl-rights.ts';
 import { existingFolder, readFolderName } from '../syntax/folder-name.ts';
 
 async function change(
@@ -13,14 +12,9 @@ async function change(
   identifier: string,
   wanted: RightsChange,
 ): Promise<Completion> {
-  const inactive = inactiveNamed(session, folder, identifier);
-  if (inactive.some(({ rights }) => changedRights(rights, wanted) !== ''))
-    throw new CommandRefused('CANNOT', 'That user was moved or removed, so these rights can only be deleted');
-  for (const { guid } of inactive) await session.account.removeRights(folder, guid);
-  if (inactive.length > 0) return {};
-  const granteeId = granteeOf(session, folder, identifier);
-  const rights = changedRights(session.store.settings.givenRights(folder.id, granteeId), wanted);
-  await session.account.setRights(folder, { granteeId, rights });
+  const grantee = granteeOf(session, folder, identifier);
+  const before = session.account.grants(folder).find(({ guid }) => guid === grantee.guid)?.rights ?? '';
+  await session.account.setRights(folder, { ...grantee, rights: changedRights(before, wanted) });
   return {};
 }
 

@@ -2,9 +2,8 @@
  * Parses and prints the rights and identifiers of RFC 4314. The two obsolete rights of RFC 2086 are expanded on input
  * (c is k and x, d is t and e), and are printed in addition to their parts (section 2.1.1).
  */
-import { canonicalAddress } from '../../../mail/address.ts';
 import type { Folder } from '../../../store/mail-types.ts';
-import { ALL_RIGHTS, ANYONE, type InactiveRights } from '../../../store/mailbox-state.ts';
+import { ALL_RIGHTS, EVERYONE, type Grantee } from '../../../store/mailbox-state.ts';
 import { CommandRefused } from '../errors.ts';
 import type { SessionContext } from '../session-context.ts';
 import { ImapSyntaxError } from '../wire/token.ts';
@@ -45,31 +44,23 @@ export function printRights(rights: string): string {
   return text === '' ? '""' : text;
 }
 
-/** `anyone`, or a mailbox of this storage group by its address. */
-export function granteeOf(session: SessionContext, folder: Folder, identifier: string): number {
-  if (identifier === 'anyone') return ANYONE;
+const BY_GUID = 'inactive:';
+
+/** `anyone`, a user or group of this storage group by its address, or an entry of the folder by `identifierOf`. */
+export function granteeOf(session: SessionContext, folder: Folder, identifier: string): Grantee {
+  const { account } = session;
+  if (identifier === 'anyone') return EVERYONE;
+  const grantee = identifier.startsWith(BY_GUID)
+    ? account.grants(folder).find(({ guid }) => identifier.startsWith(guid, BY_GUID.length))
+    : account.findGrantee(identifier);
   // Negative rights are optional (RFC 4314 2), and are not supported.
-  const id = identifier.startsWith('-') ? undefined : session.account.granteeId(folder, identifier);
-  if (id === undefined) throw new CommandRefused('CANNOT', 'No such identifier');
-  return id;
+  if (grantee === undefined || identifier.startsWith('-') || !account.mayGrantTo(folder, grantee))
+    throw new CommandRefused('CANNOT', 'No such identifier');
+  return grantee;
 }
 
-export function identifierOf(session: SessionContext, granteeId: number): string | undefined {
-  return granteeId === ANYONE ? 'anyone' : session.store.mailboxById(granteeId)?.address;
-}
-
-const INACTIVE = 'inactive:';
-
-/** Not the bare address: a client that saves the list again would grant the rights to that address's next owner. */
-export function inactiveIdentifier({ guid, address, isRemoved }: InactiveRights): string {
-  return isRemoved || address === '' ? `${INACTIVE}${guid}` : `${INACTIVE}${guid}:${address}`;
-}
-
-/** The entries that are not in effect and have this identifier or, if no mailbox here has it, this address. */
-export function inactiveNamed(session: SessionContext, folder: Folder, identifier: string): readonly InactiveRights[] {
-  const isGuid = identifier.startsWith(INACTIVE);
-  if (!isGuid && session.account.granteeId(folder, identifier) !== undefined) return [];
-  const entries = session.store.settings.inactiveRights(folder.id);
-  if (isGuid) return entries.filter(({ guid }) => identifier.startsWith(guid, INACTIVE.length));
-  return entries.filter(({ address }) => address !== '' && canonicalAddress(address) === canonicalAddress(identifier));
+/** A stored address is not shown bare: a client that saves the list again would grant the rights to its next owner. */
+export function identifierOf(session: SessionContext, { guid, address }: Grantee): string {
+  if (guid === EVERYONE.guid) return 'anyone';
+  return session.account.findGrantee(address)?.guid === guid ? address : `${BY_GUID}${guid}`;
 }

@@ -4,6 +4,7 @@ import { Problem } from '../../../base/problem.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
 import { withActive, withScript } from '../../../mail/sieve/script-set.ts';
 import { readSimpleRules, withSimpleRules } from '../../../mail/sieve/simple-rules.ts';
+import { granteeById } from '../../../store/testing/grantees.ts';
 import { move } from '../../../store/testing/store-moves.ts';
 import type { Row } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
@@ -36,7 +37,10 @@ async function story() {
     }
   };
   const share = (owner: string, granteeId: number, rights = 'lr') =>
-    first.settings.setRights(first.folderByName(mailbox(owner).id, 'INBOX')?.id ?? 0, { granteeId, rights });
+    first.settings.setRights(first.folderByName(mailbox(owner).id, 'INBOX')?.id ?? 0, {
+      ...granteeById(first, granteeId),
+      rights,
+    });
   const warningsOf = async (command: string, parameters: Record<string, unknown>): Promise<string> => {
     const lines: string[] = [];
     cluster.onProgress = (line) => void lines.push(line);
@@ -297,7 +301,7 @@ test('mailbox access: hosts or requests that get no response: they are named, an
   assert.match(await warningsOf('Set-Mailbox', { Identity: ANNA, Password: 'y' }), /may stay in effect.*\n.*\(Phone\)/);
 });
 
-test('Get-MailboxAccess: the user of a folder right has moved: both sides list it as suspended, by current address', async () => {
+test('Get-MailboxAccess: the user of a folder right has moved: both sides list it as in effect, by current address', async () => {
   const { first, second, mailbox, desk, share } = await story();
   await share(ANNA, mailbox(BO).id);
   await move(first, second, mailbox(BO).guid);
@@ -306,8 +310,8 @@ test('Get-MailboxAccess: the user of a folder right has moved: both sides list i
     (await desk('Get-MailboxAccess', { Identity }))
       .filter((row) => String(row['Type']).includes('Folder'))
       .map((row) => [row['Name'], row['Details'], row['SuspendedBy']]);
-  assert.deepEqual(await rights(ANNA), [['lind@own.test', 'INBOX (lr)', 'StorageGroup']]);
-  assert.deepEqual(await rights(BO), [[ANNA, 'INBOX (lr)', 'StorageGroup']]);
+  assert.deepEqual(await rights(ANNA), [['lind@own.test', 'INBOX (lr)', null]]);
+  assert.deepEqual(await rights(BO), [[ANNA, 'INBOX (lr)', null]]);
   await desk('Revoke-MailboxAccess', { Identity: ANNA });
   assert.deepEqual([await rights(ANNA), await rights(BO)], [[], []]);
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { granteeById } from '../../../store/testing/grantees.ts';
 import { GROUP } from '../../testing/fake-cluster.ts';
 import { hostingWorld } from '../../testing/hosting-world.ts';
 import { transferMethods } from '../../transfer-methods.ts';
@@ -11,7 +12,10 @@ async function sharing() {
   const { cluster, hoster, first } = hostingWorld();
   for (const address of [ANNA, BO, CY]) await hoster('New-Mailbox', { Identity: address, StorageGroup: GROUP });
   const [anna = 0, bo = 0] = [ANNA, BO].map((address) => first.mailboxByAddress(address)?.id);
-  await first.settings.setRights(first.folderByName(anna, 'INBOX')?.id ?? 0, { granteeId: bo, rights: 'lr' });
+  await first.settings.setRights(first.folderByName(anna, 'INBOX')?.id ?? 0, {
+    ...granteeById(first, bo),
+    rights: 'lr',
+  });
   cluster.answers[transferMethods.moveMailbox.name] = { address: '', pauseMs: 0 };
   const orders = () => cluster.asked.filter(({ method }) => method === transferMethods.moveMailbox.name);
   const move = async (parameters: object) => {
