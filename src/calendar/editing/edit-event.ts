@@ -104,10 +104,16 @@ function setOptions(event: Jcal, { isPrivate, isFree, reminderMinutes: minutes }
     replaceProperties(event, ['transp', 'x-microsoft-cdo-busystatus'], transparency);
   }
   if (minutes === undefined) return;
-  const reminders = remindersOf(event);
-  if (minutes === null) {
+  if (minutes === null) return setReminder(event, null);
+  setReminder(event, ['trigger', {}, 'duration', `${minutes > 0 ? '-' : ''}PT${Math.abs(minutes)}M`]);
+}
+
+/** Gives the first reminder this TRIGGER. Null removes all reminders. */
+export function setReminder(component: Jcal, trigger: JcalProperty | null): void {
+  const reminders = remindersOf(component);
+  if (trigger === null) {
     const removed = new Set(reminders);
-    event[2] = event[2].filter((component) => !removed.has(component));
+    component[2] = component[2].filter((each) => !removed.has(each));
     return;
   }
   const alarm = reminders[0] ?? [
@@ -115,9 +121,8 @@ function setOptions(event: Jcal, { isPrivate, isFree, reminderMinutes: minutes }
     [textProperty('action', 'DISPLAY'), textProperty('description', 'Reminder')],
     [],
   ];
-  const trigger = `${minutes > 0 ? '-' : ''}PT${Math.abs(minutes)}M`;
-  replaceProperties(alarm, ['trigger', 'acknowledged'], ['trigger', {}, 'duration', trigger]);
-  if (reminders.length === 0) event[2].push(alarm);
+  replaceProperties(alarm, ['trigger', 'acknowledged'], trigger);
+  if (reminders.length === 0) component[2].push(alarm);
 }
 
 /** An all-day event gets no reminder, like the user's own new all-day events. Alarms of other users do not count. */

@@ -71,6 +71,7 @@ export const taskChanges = v.partial(
         v.check((day) => day >= '1000' && new Date(day).toJSON()?.startsWith(day) === true),
       ),
     ),
+    reminderMs: v.nullable(instant),
     isDone: v.boolean(),
   }),
 );

@@ -9,6 +9,8 @@ export const editingLimits = {
   reminderMinutes: 1_000_000,
   /** The reminder for a meeting that the user accepts in the webmail. */
   defaultReminderMinutes: 15,
+  /** The hour at which a task that is due on a day, and has no reminder, is announced. */
+  dueHour: 9,
   /** The alarms of one event that are read. */
   alarms: 5,
 } as const;

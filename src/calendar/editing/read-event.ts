@@ -70,11 +70,13 @@ export function remindersOf(event: Jcal): Jcal[] {
   return event[2].filter((one) => one[0] === 'valarm' && ['DISPLAY', 'AUDIO'].includes(keywordOf(one, 'action') ?? ''));
 }
 
-function triggerMs(alarm: Jcal, span: TimeRange, zone: Zone): number {
+/** NaN if the alarm names no time. */
+export function triggerMs(alarm: Jcal, span: TimeRange, zone: Zone): number {
   const trigger = propertyOf(alarm, 'trigger');
   const offset = parseDuration(trigger?.[3]);
   if (offset === undefined) return parseWall(trigger?.[3]);
   const baseMs = parameterOf(trigger, 'related')?.toUpperCase() === 'END' ? span.endMs : span.startMs;
+  if (Number.isNaN(baseMs)) return baseMs;
   return (offset.wallMs === 0 ? baseMs : toInstant(zone, toWall(zone, baseMs) + offset.wallMs)) + offset.exactMs;
 }
 

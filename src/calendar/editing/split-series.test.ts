@@ -81,3 +81,39 @@ test("tasks: another due day: is the viewer's, and keeps the time, the length an
   const text = editTask(task, { dueDay: '2027-01-02' }, berlin, YEARS.startMs);
   assert.match(text, /DTSTART:20261231T080000Z\r\nDUE:20270101T233000Z\r\nPRIORITY:1/);
 });
+
+const alarm = (...lines: string[]): string[] => ['BEGIN:VALARM', 'ACTION:DISPLAY', ...lines, 'END:VALARM'];
+
+test('tasks: alarms of other programs: are read in each form, and a dismissed one does not ring', () => {
+  const dated = ['DTSTART:20270104T080000Z', 'DUE:20270106T120000Z'];
+  const cases = [
+    [alarm('TRIGGER;VALUE=DATE-TIME:20270105T070000Z'), '2027-01-05T07:00Z'],
+    [[...dated, ...alarm('TRIGGER:-PT1H')], '2027-01-04T07:00Z'],
+    [[...dated, ...alarm('TRIGGER;RELATED=END:-P1D')], '2027-01-05T12:00Z'],
+    [['DUE;VALUE=DATE:20270106', ...alarm('TRIGGER:PT8H')], '2027-01-06T07:00Z'],
+    [[...dated, ...alarm('TRIGGER:-PT1H', 'ACKNOWLEDGED:20270104T070100Z')], undefined],
+    [alarm('TRIGGER:-P1D'), undefined],
+  ] as const;
+  for (const [lines, time] of cases)
+    assert.deepEqual(readTask(objectOf('VTODO', [...lines]), berlin).alarmsMs, time ? [Date.parse(time)] : []);
+  const dueAlarmOf = (...lines: string[]) => readTask(objectOf('VTODO', lines), berlin).dueAlarmMs;
+  assert.deepEqual(
+    [dueAlarmOf(), dueAlarmOf('DUE;VALUE=DATE:20270106'), dueAlarmOf(...dated)],
+    [null, Date.UTC(2027, 0, 6, 8), Date.UTC(2027, 0, 6, 12)],
+  );
+});
+
+test('tasks: a reminder: is set, follows a repeating task into summer time, and is removed', () => {
+  let task = objectOf('VTODO', ['DTSTART;VALUE=DATE:20270325', 'DUE;VALUE=DATE:20270326', 'RRULE:FREQ=WEEKLY']);
+  const after = (changes: Parameters<typeof editTask>[1]) => {
+    const text = editTask(task, changes, berlin, YEARS.startMs);
+    assert.doesNotMatch(text, /TRIGGER:/);
+    task = parseCalendarObject(text);
+    return readTask(task, berlin).reminderMs;
+  };
+  const reminderMs = Date.UTC(2027, 2, 26, 7);
+  assert.deepEqual(
+    [after({ reminderMs }), after({ isDone: true }), after({ reminderMs: null })],
+    [reminderMs, Date.UTC(2027, 3, 2, 6), null],
+  );
+});

@@ -1,14 +1,18 @@
 /** Reads and changes tasks. Every property that a change does not concern stays as it is. */
-import { DAY_MS } from '../../base/units.ts';
+import { DAY_MS, HOUR_MS } from '../../base/units.ts';
 import { type CalendarObject, parseCalendarObject, printCalendar } from '../calendar-object.ts';
 import { CALENDAR_HEADER, printJcal } from '../content-lines.ts';
 import { type Jcal, type JcalProperty, jcalOf, keywordOf, propertiesOf, propertyOf, textOf } from '../jcal.ts';
 import { lastTimeOf, ruleTimes } from '../rule-times.ts';
 import { Series } from '../series.ts';
+import { spanOf, timingOf } from '../timing.ts';
 import { parseWall, printWall, startOfDay } from '../wall-time.ts';
 import { instantOfTime, readTime, toInstant, toWall, UTC, utcProperty, type Zone } from '../zones.ts';
+import { setReminder } from './edit-event.ts';
 import { invalidEvent, replaceProperties } from './event-times.ts';
 import type { TaskChanges } from './fields.ts';
+import { editingLimits as limits } from './limits.ts';
+import { alarmReader, remindersOf, triggerMs } from './read-event.ts';
 import { startAt } from './split-series.ts';
 
 export function blankTask(uid: string, nowMs: number): CalendarObject {
@@ -25,6 +29,27 @@ function dueWallMs(object: CalendarObject, viewerZone: Zone): number | undefined
   return due?.zone ? toWall(viewerZone, instantOfTime(due, UTC)) : due?.wallMs;
 }
 
+/** When the task is announced if it has no reminder. */
+function dueAlarmMs(object: CalendarObject, viewerZone: Zone): number | null {
+  const property = propertyOf(mainOf(object), 'due');
+  if (property === undefined) return null;
+  const due = readTime(property, object.root);
+  return instantOfTime({ ...due, wallMs: due.wallMs + (due.isDate ? limits.dueHour * HOUR_MS : 0) }, viewerZone);
+}
+
+/** `reminderMs` is the time of the first reminder, and `alarmsMs` those that no client has dismissed. */
+function readAlarms(object: CalendarObject, viewerZone: Zone) {
+  const task = mainOf(object);
+  const timing = timingOf(task, object.root);
+  const span = timing ? spanOf(timing, viewerZone) : { startMs: Number.NaN, endMs: Number.NaN };
+  const reminderMs = remindersOf(task)
+    .slice(0, limits.alarms)
+    .map((alarm) => triggerMs(alarm, span, viewerZone))
+    .find(Number.isFinite);
+  const alarmsMs = alarmReader(task, viewerZone)(span);
+  return { reminderMs: reminderMs ?? null, alarmsMs, dueAlarmMs: dueAlarmMs(object, viewerZone) };
+}
+
 export function readTask(object: CalendarObject, viewerZone: Zone) {
   const [task, dueMs] = [mainOf(object), dueWallMs(object, viewerZone)];
   const status = keywordOf(task, 'status') ?? (propertyOf(task, 'completed') && 'COMPLETED');
@@ -34,6 +59,7 @@ export function readTask(object: CalendarObject, viewerZone: Zone) {
     dueDay: dueMs === undefined ? null : printWall(dueMs, true),
     isDone: status === 'COMPLETED' || status === 'CANCELLED',
     repeats: propertyOf(task, 'rrule') !== undefined,
+    ...readAlarms(object, viewerZone),
   };
 }
 
@@ -50,9 +76,12 @@ export function editTask(object: CalendarObject, changes: TaskChanges, viewerZon
   setText(changes.title, 'summary');
   setText(changes.notes, 'description', 'x-alt-desc');
   if (changes.dueDay !== undefined) setDue(object, changes.dueDay, viewerZone);
+  // A fixed time is the form that Apple's Reminders write, and the only one for a task without a date.
+  if (changes.reminderMs !== undefined)
+    setReminder(task, changes.reminderMs === null ? null : utcProperty('trigger', changes.reminderMs));
   if (changes.isDone !== undefined) {
     const nextMs = changes.isDone ? nextOccurrence(object) : undefined;
-    if (nextMs !== undefined) startAt(object, nextMs);
+    if (nextMs !== undefined) advance(object, nextMs, viewerZone);
     const isDone = changes.isDone && nextMs === undefined;
     setText(isDone ? 'COMPLETED' : 'NEEDS-ACTION', 'status', 'completed', 'percent-complete');
     if (isDone) task[1].push(utcProperty('completed', nowMs), ['percent-complete', {}, 'integer', 100]);
@@ -72,6 +101,21 @@ function setDue(object: CalendarObject, day: string | null, viewerZone: Zone): v
   for (const property of ['dtstart', 'due'].flatMap((name) => propertiesOf(task, name))) {
     const { wallMs, isDate } = readTime(property, object.root);
     property[3] = printWall(wallMs + days * DAY_MS, isDate) + (String(property[3]).endsWith('Z') ? 'Z' : '');
+  }
+}
+
+/** Reminders at a fixed time move along, and keep their time on the viewer's clock. */
+function advance(object: CalendarObject, nextMs: number, viewerZone: Zone): void {
+  const task = mainOf(object);
+  const startWallMs = (): number => timingOf(task, object.root)?.start.wallMs ?? 0;
+  const beforeMs = startWallMs();
+  startAt(object, nextMs);
+  const shiftMs = startWallMs() - beforeMs;
+  for (const alarm of remindersOf(task)) {
+    const fixedMs = parseWall(textOf(alarm, 'trigger'));
+    if (Number.isNaN(fixedMs)) continue;
+    const movedMs = toInstant(viewerZone, toWall(viewerZone, fixedMs) + shiftMs);
+    replaceProperties(alarm, ['trigger', 'acknowledged'], utcProperty('trigger', movedMs));
   }
 }
 

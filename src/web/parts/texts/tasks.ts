@@ -5,8 +5,15 @@ export const t = defineTexts({
   newTask: ['New task', 'Neue Aufgabe'],
   editTask: ['Edit task', 'Aufgabe bearbeiten'],
   addTask: ['Add a task', 'Aufgabe hinzufügen'],
+  addTaskTo: [(list: string) => `Add a task to ${list}`, (list: string) => `Aufgabe zu „${list}“ hinzufügen`],
   add: ['Add', 'Hinzufügen'],
   due: ['Due date', 'Fällig am'],
+  dueOn: [(day: string) => `Due ${day}`, (day: string) => `Fällig: ${day}`],
+  task: ['Task', 'Aufgabe'],
+  remindsWhenDue: [
+    'Without a reminder, you are reminded when the task is due.',
+    'Ohne Erinnerung werden Sie erinnert, wenn die Aufgabe fällig ist.',
+  ],
   list: ['List', 'Liste'],
   repeats: ['Repeats', 'Wiederholt sich'],
   groups: [

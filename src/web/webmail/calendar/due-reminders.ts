@@ -2,6 +2,8 @@
 import type { Collection } from '../collections/collections.ts';
 import { DAY_MS, MINUTE_MS } from './dates.ts';
 import type { CalendarEvent } from './events.ts';
+import { calendarLimits as limits } from './limits.ts';
+import type { Task } from './task-commands.tsx';
 
 /** What has happened to a reminder, by its id. It stays a day beyond `expiresMs`: the event may get longer. */
 export type Handled = Readonly<
@@ -27,6 +29,20 @@ export function rings({ isOwn, access }: Pick<Collection, 'isOwn' | 'access'>, i
  */
 export function ownerIsReminded(calendar: Pick<Collection, 'access' | 'name' | 'isRoom'>, chosen: boolean | undefined) {
   return calendar.access === 'write' && !calendar.isRoom ? (chosen ?? calendar.name === 'default') : undefined;
+}
+
+/**
+ * A task as `dueReminders` reads it. Without a reminder it rings when it is due, but not for an editor, to whom it does
+ * not belong.
+ */
+export function taskAlarms(
+  { isDone, reminderMs, alarmsMs, dueAlarmMs }: Pick<Task, 'isDone' | 'reminderMs' | 'alarmsMs' | 'dueAlarmMs'>,
+  access: Collection['access'],
+) {
+  const ringsWhenDue = reminderMs === null && dueAlarmMs !== null && access !== 'write';
+  const own = isDone ? [] : ringsWhenDue ? [dueAlarmMs] : alarmsMs;
+  const endMs = Math.max(dueAlarmMs ?? 0, ...own) + limits.taskReminderDays * DAY_MS;
+  return { state: 'confirmed', startMs: dueAlarmMs ?? 0, endMs, alarmsMs: own } as const;
 }
 
 /** For each event its latest alarm. The id has the event's start, so an event that is moved rings again. */

@@ -3,22 +3,33 @@
 import { useEffect } from 'preact/hooks';
 import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/calendar.ts';
+import { t as tasks } from '../../parts/texts/tasks.ts';
 import { useObserved } from '../client/observable.ts';
-import { collections, labelOf } from '../collections/collections.ts';
+import { type Collection, collections, idOf, labelOf } from '../collections/collections.ts';
 import { askPermission, permission, showNotification } from '../ui/notifications.ts';
 import { Stored } from '../ui/stored.ts';
+import { useLoaded } from '../ui/use-loaded.tsx';
 import { useNow } from '../ui/use-now.ts';
 import { useRefresh } from '../ui/use-refresh.ts';
 import { titleOf } from './commands.tsx';
-import { addDays, dayOf, daysFrom, MINUTE_MS } from './dates.ts';
+import { addDays, dayOf, daysFrom, MINUTE_MS, timeOn } from './dates.ts';
 import { openDetails } from './details.tsx';
-import { DISMISSED, dueReminders, type Handled, rings, withRecord } from './due-reminders.ts';
+import { DISMISSED, dueReminders, type Handled, rings, taskAlarms, withRecord } from './due-reminders.ts';
 import { type CalendarEvent, useEvents } from './events.ts';
-import { spanText } from './format.ts';
+import { formats, spanText } from './format.ts';
 import { calendarLimits as limits } from './limits.ts';
 import { isShown, shownCalendars } from './preferences.ts';
+import { editTask, type Task, taskTitle } from './task-commands.tsx';
+import { loadTasks } from './tasks/load-tasks.ts';
 
-type Reminder = ReturnType<typeof dueReminders<CalendarEvent>>[number];
+/** An event or a task. */
+interface Subject extends Pick<CalendarEvent, 'id' | 'state' | 'startMs' | 'endMs' | 'alarmsMs'> {
+  readonly title: string;
+  /** A function, because most subjects are never shown. */
+  readonly facts: () => string[];
+  readonly open: () => void;
+}
+type Reminder = ReturnType<typeof dueReminders<Subject>>[number];
 
 const handled = new Stored<Handled>('calendar-reminders', {});
 
@@ -26,15 +37,31 @@ function record({ id, expiresMs }: Reminder, change: Partial<Handled[string]>): 
   handled.set(withRecord(handled.value, id, { expiresMs, ...change }, Date.now()));
 }
 
-function factsOf(event: CalendarEvent): string[] {
-  return [event.calendar.isOwn ? '' : labelOf(event.calendar), spanText(event), event.location].filter(Boolean);
+function factsOf(calendar: Collection, ...facts: (string | null)[]): string[] {
+  return [calendar.isOwn ? '' : labelOf(calendar), ...facts].flatMap((each) => each || []);
+}
+
+function ofEvent(event: CalendarEvent): Subject {
+  const facts = () => factsOf(event.calendar, spanText(event), event.location);
+  return { ...event, title: titleOf(event), facts, open: () => openDetails(event) };
+}
+
+function ofTask(task: Task): Subject {
+  const { calendar, name, dueDay } = task;
+  return {
+    ...taskAlarms(task, calendar.access),
+    id: [idOf(calendar), name].join(),
+    title: taskTitle(task),
+    facts: () => factsOf(calendar, tasks.task, dueDay && tasks.dueOn(formats.date.format(timeOn(dueDay)))),
+    open: () => editTask(task),
+  };
 }
 
 /** Two tabs may both get here before either has recorded it. The tag then makes them one notification. */
 function notify(reminder: Reminder): void {
   const { id, event } = reminder;
   record(reminder, { notifiedMs: Date.now() });
-  showNotification(titleOf(event), { body: factsOf(event).join('\n'), tag: id });
+  showNotification(event.title, { body: event.facts().join('\n'), tag: id });
 }
 
 function snooze(reminder: Reminder): void {
@@ -54,13 +81,16 @@ export function Reminders() {
     .ofKind('calendar')
     .filter((each) => rings(each, isShown(each)));
   const { events, hasFailed } = useEvents(calendars, daysFrom(addDays(dayOf(nowMs), -1), limits.reminderDays + 2));
+  const lists = collections.taskLists.filter((each) => rings(each, isShown(each)));
+  const loaded = useLoaded((signal) => loadTasks(lists, signal), [collections.version, shownCalendars.version]).value;
   // No event announces the changes in a shared calendar.
-  const mustPoll = hasFailed || calendars.some(({ isOwn }) => !isOwn);
+  const mustPoll = hasFailed || loaded?.hasFailed === true || [...calendars, ...lists].some(({ isOwn }) => !isOwn);
   useEffect(() => {
     const timer = mustPoll ? setInterval(() => void collections.refresh(), limits.reminderPollMs) : undefined;
     return () => clearInterval(timer);
   }, [mustPoll]);
-  const due = dueReminders(events, useObserved(handled).value, nowMs);
+  const ownTasks = loaded?.tasks.filter(({ isMasked }) => !isMasked) ?? [];
+  const due = dueReminders([...events.map(ofEvent), ...ownTasks.map(ofTask)], useObserved(handled).value, nowMs);
   useEffect(() => {
     if (permission.value === 'granted') for (const reminder of due) if (!reminder.isNotified) notify(reminder);
   });
@@ -69,10 +99,10 @@ export function Reminders() {
       {due.slice(0, limits.shownReminders).map((reminder) => (
         <div key={reminder.id} class="reminder">
           <Icon name="bell" />
-          <button type="button" class="bare" onClick={() => openDetails(reminder.event)}>
-            {titleOf(reminder.event)}
+          <button type="button" class="bare" onClick={reminder.event.open}>
+            {reminder.event.title}
           </button>
-          <p class="quiet">{factsOf(reminder.event).join(' · ')}</p>
+          <p class="quiet">{reminder.event.facts().join(' · ')}</p>
           <div class="actions">
             <button type="button" class="small" onClick={() => snooze(reminder)}>
               {t.snooze(limits.snoozeMinutes)}

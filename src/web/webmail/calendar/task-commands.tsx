@@ -10,14 +10,18 @@ import { type Collection, collections, idOf, labelOf, mayWrite } from '../collec
 import { DialogForm } from '../ui/dialog-form.tsx';
 import { confirmAction, openDialog } from '../ui/dialogs.tsx';
 import { showError } from '../ui/toasts.tsx';
+import { browserZone } from './dates.ts';
 import { eventRef } from './events.ts';
 import { calendarLimits as limits } from './limits.ts';
 import { isShown, setShown } from './preferences.ts';
+import { reminderOf, taskChangesOf, taskDraftOf } from './tasks/task-draft.ts';
 
 export type Task = OutputOf<'tasks'>['tasks'][number] & { readonly calendar: Collection };
 type Place = Pick<Task, 'calendar' | 'name'> & { readonly version: string | null };
 
 export const writableLists = (): Collection[] => collections.taskLists.filter(mayWrite);
+/** The list for a new task: one that the user sees. */
+export const defaultList = (): Collection | undefined => writableLists().find(isShown) ?? writableLists()[0];
 export const taskTitle = ({ title, isMasked }: Task): string => (isMasked ? events.private : title || events.noTitle);
 
 export function newPlace(calendar: Collection): Place {
@@ -52,7 +56,7 @@ export function deleteTask(task: Task): void {
 
 /** Without a task it creates one. */
 export function editTask(task?: Task): void {
-  const calendar = task?.calendar ?? writableLists()[0];
+  const calendar = task?.calendar ?? defaultList();
   if (calendar)
     void openDialog(task ? t.editTask : t.newTask, (close) => (
       <TaskForm task={task} first={calendar} close={() => close()} />
@@ -60,16 +64,12 @@ export function editTask(task?: Task): void {
 }
 
 function TaskForm({ task, first, close }: { task: Task | undefined; first: Collection; close: () => void }) {
-  const before = { title: task?.title ?? '', notes: task?.notes ?? '', dueDay: task?.dueDay ?? '' };
-  const { values, field } = useFields(before);
+  const { values, field } = useFields(taskDraftOf(task));
   const [place, setPlace] = useState(task ?? newPlace(first));
   const lists = writableLists();
   const save = async (): Promise<void> => {
-    const changed = (['title', 'notes', 'dueDay'] as const).filter((key) => values[key] !== before[key]);
-    const changes = Object.fromEntries(
-      changed.map((key) => [key, key === 'dueDay' ? values[key] || null : values[key]]),
-    );
-    if (changed.length > 0) await saveTask(place, changes);
+    const changes = taskChangesOf(task, values, browserZone());
+    if (Object.keys(changes).length > 0) await saveTask(place, changes);
     close();
   };
   return (
@@ -84,6 +84,13 @@ function TaskForm({ task, first, close }: { task: Task | undefined; first: Colle
         />
       )}
       {!task?.repeats && <TextField label={t.due} type="date" {...field('dueDay')} />}
+      <TextField
+        label={events.reminder}
+        type="datetime-local"
+        help={place.calendar.access === 'write' ? events.remindsOnlyYou : t.remindsWhenDue}
+        {...field('reminder')}
+        value={reminderOf(task, values, browserZone())}
+      />
       {task === undefined && lists.length > 1 && (
         <ChoiceField
           label={t.list}

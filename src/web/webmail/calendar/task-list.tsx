@@ -5,53 +5,39 @@ import { Icon } from '../../parts/icon.tsx';
 import { Fault } from '../../parts/layout.tsx';
 import { t as events } from '../../parts/texts/calendar.ts';
 import { t } from '../../parts/texts/tasks.ts';
-import type { OutputOf } from '../../self-service/server.ts';
-import { callAction } from '../client/actions.ts';
 import { useObserved } from '../client/observable.ts';
-import { errorText } from '../client/responses.ts';
-import { type Collection, collections, colourOf, idOf, labelOf, mayWrite, refOf } from '../collections/collections.ts';
+import { type Collection, collections, colourOf, idOf, labelOf, mayWrite } from '../collections/collections.ts';
 import { IconButton } from '../ui/controls.tsx';
 import { useRequest } from '../ui/dialog-form.tsx';
 import { Pending, Placeholder } from '../ui/placeholder.tsx';
 import { showError } from '../ui/toasts.tsx';
 import { useLoaded } from '../ui/use-loaded.tsx';
-import { browserZone, timeOn } from './dates.ts';
-import { formats } from './format.ts';
+import { timeOn } from './dates.ts';
+import { formats, spanText } from './format.ts';
 import { calendarLimits as limits } from './limits.ts';
 import { isShown, shownCalendars } from './preferences.ts';
-import { deleteTask, editTask, newPlace, saveTask, type Task, taskTitle, writableLists } from './task-commands.tsx';
+import {
+  defaultList,
+  deleteTask,
+  editTask,
+  newPlace,
+  saveTask,
+  type Task,
+  taskTitle,
+  writableLists,
+} from './task-commands.tsx';
 import { groupTasks } from './task-groups.ts';
-
-/** By list, the latest response. */
-const known = new Map<string, OutputOf<'tasks'> & { readonly syncToken: string }>();
-
-/** One list at a time, because the server limits a user's concurrent requests. One that fails hides no other. */
-async function load(lists: readonly Collection[], signal: AbortSignal) {
-  const [tasks, faults]: [Task[], string[]] = [[], []];
-  for (const calendar of lists) {
-    const [id, { syncToken }] = [idOf(calendar), calendar];
-    try {
-      const request = { collection: refOf(calendar), zone: browserZone() };
-      if (known.get(id)?.syncToken !== syncToken)
-        known.set(id, { ...(await callAction('tasks', request, { signal })), syncToken });
-      if (!known.get(id)?.isComplete) faults.push(`${labelOf(calendar)}: ${t.incomplete}`);
-    } catch (error) {
-      faults.push(`${labelOf(calendar)}: ${errorText(error)}`);
-    }
-    tasks.push(...(known.get(id)?.tasks ?? []).map((task) => ({ ...task, calendar })));
-  }
-  return { tasks, faults };
-}
+import { loadTasks } from './tasks/load-tasks.ts';
 
 export function TaskList({ today }: { today: string }) {
   const lists = collections.taskLists.filter(isShown);
   const { value } = useLoaded(
-    (signal) => load(lists, signal),
+    (signal) => loadTasks(lists, signal),
     [collections.version, useObserved(shownCalendars).version],
   );
   if (value === undefined || collections.all === undefined)
     return <Pending error={collections.error} onRetry={() => void collections.refresh()} />;
-  const [target] = writableLists();
+  const target = defaultList();
   return (
     <div class="task-list">
       {target && <QuickAdd calendar={target} />}
@@ -93,7 +79,7 @@ function QuickAdd({ calendar }: { calendar: Collection }) {
     <form class="quick-task" onSubmit={submit}>
       <input
         aria-label={t.addTask}
-        placeholder={t.addTask}
+        placeholder={writableLists().length > 1 ? t.addTaskTo(labelOf(calendar)) : t.addTask}
         maxLength={limits.lineCharacters}
         value={title}
         onInput={(event) => setTitle(event.currentTarget.value)}
@@ -107,7 +93,7 @@ function QuickAdd({ calendar }: { calendar: Collection }) {
 }
 
 function TaskRow({ task, hasList }: { task: Task; hasList: boolean }) {
-  const { calendar, dueDay, notes, repeats } = task;
+  const { calendar, dueDay, reminderMs, notes, repeats } = task;
   const [isDone, setIsDone] = useState(task.isDone);
   const [title, isWritable] = [taskTitle(task), mayWrite(calendar) && !task.isMasked];
   const toggle = (): void => {
@@ -120,6 +106,8 @@ function TaskRow({ task, hasList }: { task: Task; hasList: boolean }) {
   };
   const details = [
     dueDay && formats.date.format(timeOn(dueDay)),
+    reminderMs !== null &&
+      `${events.reminder}: ${spanText({ startMs: reminderMs, endMs: reminderMs, isAllDay: false })}`,
     repeats && t.repeats,
     hasList && labelOf(calendar),
     notes,
