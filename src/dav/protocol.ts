@@ -180,6 +180,10 @@ export type PublishedState = Checked<typeof publishedState>;
 
 const common = { callers: commandHosts, timeoutMs: davLimits.callTimeoutMs } as const;
 
+const propertyValues = v.record(v.string(), v.nullable(v.string()));
+/** Problem('PreconditionFailed') unless the `expected` properties still have these values. Null stands for none. */
+const propertyChange = { properties: propertyValues, expected: v.optional(propertyValues) };
+
 export const davMethods = {
   /** A mailbox or group of the user's customer, by address. Null if there is none in this storage group. */
   principal: defineMethod('dav-principal', {
@@ -210,12 +214,12 @@ export const davMethods = {
   /** Null removes a property. */
   changeCollection: defineMethod('dav-change-collection', {
     ...common,
-    request: v.object({ ...target, properties: v.record(v.string(), v.nullable(v.string())) }),
+    request: v.object({ ...target, ...propertyChange }),
   }),
   /** In the user's own mailbox. Null removes a property. */
   changePersonal: defineMethod('dav-change-personal', {
     ...common,
-    request: v.object({ ...access, subject: text(64), properties: v.record(v.string(), v.nullable(v.string())) }),
+    request: v.object({ ...access, subject: text(64), ...propertyChange }),
   }),
   deleteCollection: defineMethod('dav-delete-collection', { ...common, request: v.object({ ...target, ...attempt }) }),
   /** The grantees' addresses are as stored in this storage group, and may be outdated. */

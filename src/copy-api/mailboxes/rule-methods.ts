@@ -50,13 +50,22 @@ export const ruleMethods = {
   simpleRules: defineMethod('simple-rules', {
     ...byCommands,
     request: v.strictObject({ address }),
-    response: v.object({ rules: simpleRulesSchema, other: v.nullable(script), redirectsOutside: v.boolean() }),
+    response: v.object({
+      rules: simpleRulesSchema,
+      other: v.nullable(script),
+      redirectsOutside: v.boolean(),
+      /** A copy of the last release gives none, and so is sent none. */
+      version: v.optional(v.string()),
+      /** The names and uses of the folders that have a special use. */
+      folderUses: v.optional(v.array(v.tuple([v.string(), v.string()]))),
+    }),
   }),
-  /** Omitted fields are unchanged. */
+  /** Omitted fields are unchanged. Problem('PreconditionFailed') if `version` is no longer that of `simpleRules`. */
   setSimpleRules: defineMethod('set-simple-rules', {
     ...byCommands,
     request: v.strictObject({
       address,
+      version: v.optional(text(64)),
       ...v.partial(simpleRulesSchema).entries,
       absence: v.optional(v.partial(v.omit(absenceSchema, ['domains']))),
     }),

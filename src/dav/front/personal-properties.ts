@@ -27,12 +27,13 @@ export async function readPersonal(dav: DavClient, user: DavUser, subjects: read
   return (await dav.call('home', { user, owner: user.guid, personal })).personal ?? [];
 }
 
-/** Null removes a property. Problem('PropertiesTooLarge') */
+/** Null removes a property. Problem('PropertiesTooLarge'), Problem('PreconditionFailed') */
 export async function changePersonal(
   dav: DavClient,
   user: DavUser,
   subject: Subject,
   properties: Readonly<Record<string, string | null>>,
+  expected?: typeof properties,
 ): Promise<void> {
-  await dav.call('changePersonal', { user, owner: user.guid, subject: keyOf(subject), properties });
+  await dav.call('changePersonal', { user, owner: user.guid, subject: keyOf(subject), properties, expected });
 }

@@ -10,6 +10,8 @@ import { davLimits } from '../limits.ts';
 import type { ListedCollection } from '../protocol.ts';
 import type { Handlers } from './context.ts';
 import {
+  asWriter,
+  checkExpected,
   isDefault,
   isSameCustomer,
   MailboxContext,
@@ -71,11 +73,12 @@ export const collectionHandlers = {
     });
   },
 
-  async changeCollection(served, request) {
-    const context = openMailbox(served, request);
-    const folder = await context.folderOf(context.open(request.collection, 'manage'));
-    await served.store.collections.setProperties(folder, request.properties);
-  },
+  changeCollection: (served, request) =>
+    asWriter(served, request, async (context) => {
+      const collection = context.open(request.collection, 'manage');
+      checkExpected(visibleProperties(collection), request.expected);
+      await served.store.collections.setProperties(await context.folderOf(collection), request.properties);
+    }),
 
   shares(served, request) {
     const { folder } = openMailbox(served, request).open(request.collection, 'manage');

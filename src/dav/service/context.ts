@@ -72,6 +72,18 @@ export function isDefault(name: CollectionName): boolean {
   return DEFAULTS.some((each) => folderNameOf(each) === folderNameOf(name));
 }
 
+/** Problem('PreconditionFailed') */
+export function checkExpected(
+  current: Readonly<Record<string, string>> = {},
+  expected: Readonly<Record<string, string | null>> = {},
+): void {
+  if (Object.entries(expected).some(([name, value]) => (current[name] ?? null) !== value))
+    throw new Problem(
+      'PreconditionFailed',
+      'Cannot save the properties: they were changed elsewhere. Load them again.',
+    );
+}
+
 export function isSameCustomer({ site }: DavPorts, address: string, otherAddress: string): boolean {
   return !areSeparated(site?.customers?.() ?? {}, address, otherAddress);
 }

@@ -3,14 +3,15 @@ import { Problem } from '../../base/problem.ts';
 import { PERSONAL_PROPERTIES } from '../../mail/collection-names.ts';
 import { davLimits } from '../limits.ts';
 import { addBounded } from '../scheduling/stored-meetings.ts';
-import { asWriter, type Handlers, notPermitted } from '../service/context.ts';
+import { asWriter, checkExpected, type Handlers, notPermitted } from '../service/context.ts';
 import { personalProperties } from '../service/personal-objects.ts';
 
 export const personalHandlers = {
-  changePersonal: (served, { subject, properties, ...access }) =>
+  changePersonal: (served, { subject, properties, expected, ...access }) =>
     asWriter(served, access, async (context) => {
       if (context.role !== 'owner') throw notPermitted();
       const [earlier] = await personalProperties(context, [subject]);
+      checkExpected(earlier, expected);
       const kept = Object.entries({ ...earlier, ...properties }).filter(([, value]) => value !== null);
       const text = JSON.stringify(Object.fromEntries(kept));
       if (text === JSON.stringify(earlier)) return;

@@ -5,7 +5,8 @@
  * modified: if it is active, the generated script takes its place and includes it.
  */
 import * as v from 'valibot';
-import { crc32 } from '../../base/checksum.ts';
+import { crc32, sha256 } from '../../base/checksum.ts';
+import { Problem } from '../../base/problem.ts';
 import type { Checked } from '../../base/wire/method.ts';
 import { list, text } from '../../base/wire/schemas.ts';
 import { sieveLimits } from './limits.ts';
@@ -114,6 +115,17 @@ export function readSimpleRules(scripts: ScriptSet): RulesInEffect {
     rules: { absence: off(rules.absence), forwarding: off(rules.forwarding), rules: rules.rules.map(off) },
     other: scripts.find(({ isActive }) => isActive),
   };
+}
+
+/** It changes whenever the values do, whichever program changes them. */
+export function versionOfRules(rules: SimpleRules): string {
+  return sha256(Buffer.from(JSON.stringify(rules))).toString('hex', 0, 16);
+}
+
+/** A change that names no version applies to any. Problem('PreconditionFailed') */
+export function checkRulesVersion(expected: string | undefined, current: string | undefined): void {
+  if (expected !== undefined && expected !== current)
+    throw new Problem('PreconditionFailed', 'Cannot save the settings: they were changed elsewhere. Load them again.');
 }
 
 /** If nothing is enabled, the other script becomes active again. Throws the Problems of withScript. */

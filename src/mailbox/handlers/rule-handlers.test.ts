@@ -92,3 +92,13 @@ test('simple rules: somebody edits our script: it is his from then on, and is no
   assert.deepEqual(readSimpleRules(edited), { rules: NO_RULES, other: edited[0] });
   assert.deepEqual(withSimpleRules(edited, rules)[0], { ...edited[0], isActive: false });
 });
+
+test('simple rules: two changes of one version arrive together: one is refused', async () => {
+  const peer = peerOf(await rulesWorld({}));
+  const read = () => call(peer, ruleMethods.simpleRules, { address: ANNA });
+  const { version } = await read();
+  const set = (internal: string) =>
+    call(peer, ruleMethods.setSimpleRules, { address: ANNA, version, absence: { internal } });
+  await Promise.all([set('First'), assert.rejects(set('Second'), { code: 'PreconditionFailed' })]);
+  assert.equal((await read()).rules.absence.internal, 'First');
+});

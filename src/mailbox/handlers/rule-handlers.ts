@@ -10,12 +10,14 @@ import { shown } from '../../mail/sieve/script-error.ts';
 import { type ScriptSet, scriptCalled, withActive, withoutScript, withScript } from '../../mail/sieve/script-set.ts';
 import {
   type Absence,
+  checkRulesVersion,
   NEUTRAL_REPLY,
   NO_RULES,
   newForwardingRules,
   readSimpleRules,
   type SimpleRules,
   simpleRuleLimits,
+  versionOfRules,
   wasAbsenceRevoked,
   withSimpleRules,
 } from '../../mail/sieve/simple-rules.ts';
@@ -49,13 +51,22 @@ export const ruleHandlers: readonly CopyHandler[] = [
     const id = idOf(store, address);
     const { rules, other = null } = readSimpleRules(store.scripts.of(id));
     const followed = rules.rules.map(folderFollower(store, id));
-    return { rules: { ...rules, rules: followed }, other, redirectsOutside: store.scripts.redirectsOutside(id) };
+    return {
+      rules: { ...rules, rules: followed },
+      other,
+      redirectsOutside: store.scripts.redirectsOutside(id),
+      version: versionOfRules(rules),
+      folderUses: store
+        .folders(id)
+        .flatMap(({ name, specialUse }) => (specialUse ? [[name, specialUse] as const] : [])),
+    };
   }),
-  committed(ruleMethods.setSimpleRules, (store, { address, absence, ...parts }, served) => {
+  committed(ruleMethods.setSimpleRules, (store, { address, version, absence, ...parts }, served) => {
     const mailbox = personAt(store, address);
     if (parts.forwarding?.isOn === true) checkForwarding(served, mailbox, parts.forwarding);
     const next = (scripts: ScriptSet): ScriptSet => {
       const before = readSimpleRules(scripts).rules;
+      checkRulesVersion(version, versionOfRules(before));
       // A thief may have written the revoked reply, so a new one inherits nothing from it.
       const kept = absence?.internal !== undefined && wasAbsenceRevoked(scripts) ? NO_RULES.absence : before.absence;
       const external = kept.external || (absence?.internal === undefined ? '' : NEUTRAL_REPLY);

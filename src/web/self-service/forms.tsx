@@ -3,9 +3,10 @@
  * event, which would restore the old value before `change` fires.
  */
 import type { ComponentChildren } from 'preact';
-import { useId, useState } from 'preact/hooks';
+import { useId, useLayoutEffect, useState } from 'preact/hooks';
 import { BusyButton } from '../parts/focus.tsx';
 import { Fault, Loading } from '../parts/layout.tsx';
+import { isSame, merge, type Store, type Stored, saveOver } from '../parts/saving.ts';
 import { t } from '../parts/texts/settings.ts';
 import type { Mailbox } from './server.ts';
 import type { Asked, Change } from './state.ts';
@@ -92,11 +93,36 @@ function Help({ id, text }: { id: string; text: string | undefined }) {
 /** The state of a form's input, and the properties of the field for each of its keys. */
 export function useFields<T extends object>(first: T) {
   const [values, setValues] = useState(first);
-  const field = <K extends keyof T>(key: K) => ({
-    value: values[key],
-    onChange: (value: T[K]) => setValues((now) => ({ ...now, [key]: value })),
-  });
+  const field = fieldsOf(values, (changes) => setValues((now) => ({ ...now, ...changes })));
   return { values, field, reset: () => setValues(first) };
+}
+
+function fieldsOf<T>(values: T, update: (changes: Partial<T>) => void) {
+  return <K extends keyof T>(key: K) => ({
+    value: values[key],
+    onChange: (value: T[K]) => update({ [key]: value } as unknown as Partial<T>),
+  });
+}
+
+/**
+ * `useFields` for a stored object, which `save` writes as parts/saving.ts describes. `blank` has the values of a new
+ * one. A form without unsaved input follows a later `stored`.
+ */
+export function useEdited<T extends object, S extends Stored<T>>(stored: S, blank: T) {
+  const [{ base, values }, setState] = useState({ base: stored, values: stored.value ?? blank });
+  useLayoutEffect(() => {
+    const { value } = stored;
+    setState((now) => (value && isSame(now.values, now.base.value) ? { base: stored, values: value } : now));
+  }, [stored.version]);
+  const update = (changes: Partial<T>): void => setState((now) => ({ ...now, values: { ...now.values, ...changes } }));
+  const save = async (store: Store<T, S>): Promise<void> => {
+    // The user may have typed on while the request was under way.
+    await saveOver(base, values, store, (current) =>
+      setState((now) => ({ base: current, values: merge(base.value, now.values, current.value) })),
+    );
+    setState((now) => ({ ...now, base: { ...base, value: values } }));
+  };
+  return { base, values, update, field: fieldsOf(values, update), save };
 }
 
 /** The field for the user's password, if the administrator requires it. `take` returns the input and clears it. */

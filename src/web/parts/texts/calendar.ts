@@ -102,10 +102,6 @@ export const t = defineTexts({
   sendsCancellation: ['The attendees get a cancellation.', 'Die Teilnehmer erhalten eine Absage.'],
   sendsDecline: ['The organiser will be told that you declined.', 'Der Organisator erhält Ihre Ablehnung.'],
   discarded: ['Changes discarded', 'Änderungen verworfen'],
-  changedElsewhere: [
-    'This event has been changed elsewhere. Save again to apply your changes to the new version.',
-    'Der Termin wurde anderswo geändert. Speichern Sie erneut, um Ihre Änderungen auf die neue Fassung anzuwenden.',
-  ],
   endBeforeStart: [
     'The end is before the start. Correct the times.',
     'Das Ende liegt vor dem Beginn. Korrigieren Sie die Zeiten.',

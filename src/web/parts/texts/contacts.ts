@@ -32,14 +32,6 @@ export const t = defineTexts({
     (address: string, name: string) => `${address} is already in your contacts, as “${name}”.`,
     (address: string, name: string) => `${address} steht bereits in Ihren Kontakten, als „${name}“.`,
   ],
-  changedElsewhere: [
-    'This contact was changed on another device. The form now has those changes and yours. Check it and save again.',
-    'Der Kontakt wurde auf einem anderen Gerät geändert. Das Formular enthält nun diese Änderungen und Ihre. Prüfen Sie es und speichern Sie erneut.',
-  ],
-  deletedElsewhere: [
-    'This contact was deleted on another device. Save again to keep it.',
-    'Der Kontakt wurde auf einem anderen Gerät gelöscht. Speichern Sie erneut, um ihn zu behalten.',
-  ],
   notDeleted: [
     'The contact was not deleted, because it was changed on another device. Check it and try again.',
     'Der Kontakt wurde nicht gelöscht, weil er auf einem anderen Gerät geändert wurde. Prüfen Sie ihn.',

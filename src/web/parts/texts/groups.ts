@@ -14,8 +14,4 @@ export const t = defineTexts({
   ],
   noAddress: ['No email address', 'Keine E-Mail-Adresse'],
   nobodyFound: ['No contact in this address book matches.', 'Kein Kontakt in diesem Adressbuch passt.'],
-  changedElsewhere: [
-    'Not saved: the group was changed on another device. Save again to add your changes.',
-    'Nicht gespeichert: Die Gruppe wurde anderswo geändert. Speichern Sie erneut, um Ihre Änderungen zu ergänzen.',
-  ],
 });

@@ -37,5 +37,14 @@ export const t = defineTexts({
     'The link stops working. Subscribers may keep what they have already loaded.',
     'Der Link funktioniert dann nicht mehr. Abonnenten können behalten, was sie bereits geladen haben.',
   ],
+  changedElsewhere: [
+    (detail: string) => `Nothing was changed: on another device or in another tab, the link was set to “${detail}”.`,
+    (detail: string) =>
+      `Nichts wurde geändert: Auf einem anderen Gerät oder in einem anderen Tab wurde der Link auf „${detail}“ gestellt.`,
+  ],
+  endedElsewhere: [
+    'Nothing was changed: publishing was ended on another device or in another tab.',
+    'Nichts wurde geändert: Die Veröffentlichung wurde auf einem anderen Gerät oder in einem anderen Tab beendet.',
+  ],
   ended: ['The calendar is no longer published.', 'Der Kalender ist nicht mehr veröffentlicht.'],
 });

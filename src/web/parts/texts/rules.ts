@@ -18,6 +18,10 @@ export const t = defineTexts({
     'The rule is saved. It applies to mail that arrives from now on.',
     'Die Regel ist gespeichert. Sie gilt für E-Mails, die ab jetzt eintreffen.',
   ],
+  listChanged: [
+    'Nothing was changed: your rules were edited on another device or in another tab. Check the list and try again.',
+    'Nichts wurde geändert: Ihre Regeln wurden auf einem anderen Gerät oder in einem anderen Tab bearbeitet. Prüfen Sie die Liste und versuchen Sie es erneut.',
+  ],
   reordered: ['The new order is saved.', 'Die neue Reihenfolge ist gespeichert.'],
   deleted: ['The rule is deleted.', 'Die Regel ist gelöscht.'],
 

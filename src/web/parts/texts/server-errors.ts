@@ -3,6 +3,7 @@ import { language } from './catalogue.ts';
 
 const complete: Readonly<Record<string, string>> = {
   Busy: 'Ihr Postfach ist gerade nicht erreichbar. Versuchen Sie es in einigen Sekunden erneut.',
+  PreconditionFailed: 'Dies wurde inzwischen anderswo geändert. Prüfen Sie es und versuchen Sie es erneut.',
   PasswordNeeded: 'Für diese Änderung ist Ihr Passwort nötig. Fehlt das Feld dafür, laden Sie die Seite neu.',
   AppPasswordExists: 'Ein App-Passwort mit diesem Namen existiert bereits. Wählen Sie einen anderen.',
   TooManyAppPasswords: 'Sie haben die Höchstzahl an App-Passwörtern erreicht. Widerrufen Sie zuerst eines.',

@@ -3,9 +3,8 @@ import { useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/layout.tsx';
-import { roleNames } from '../../parts/texts/mail.ts';
 import { t } from '../../parts/texts/settings.ts';
-import { moment } from '../format.ts';
+import { moment, shownFolder } from '../format.ts';
 import { Answered, Outcome } from '../forms.tsx';
 import { ask, type Mailbox, type OutputOf } from '../server.ts';
 import { type Change, useAnswer, useChange } from '../state.ts';
@@ -32,16 +31,12 @@ export function DeletedView({ mailbox: { retentionMs } }: { mailbox: Mailbox }) 
 
 const keyOf = ({ folderId, uid }: Item): string => `${folderId}:${uid}`;
 
-const USE_NAMES = new Map(Object.entries(roleNames).map(([role, name]) => [`\\${role}`, name]));
-
 /**
  * Folders have the names that the webmail shows. A collection's path is `\Calendar` or `\Contacts`, followed by its
  * name unless it is the default one.
  */
 function placeOf({ folderName, folderUses, kind }: Item): string {
-  const shown = (name: string, at: number): string =>
-    at === 0 && name === 'INBOX' ? t.inbox : (USE_NAMES.get(folderUses?.[at]?.toLowerCase() ?? '') ?? name);
-  if (kind === undefined) return folderName.split('/').map(shown).join('/');
+  if (kind === undefined) return shownFolder(folderName, (_path, level) => folderUses?.[level]);
   const [, top, ...name] = folderName.split('\\');
   if (name.length > 0 && kind === 'object') return name.join('\\');
   return top === 'Calendar' ? t.defaultCalendar : t.defaultAddressBook;

@@ -2,7 +2,7 @@
 import { PageHead } from '../../parts/layout.tsx';
 import { t } from '../../parts/texts/settings.ts';
 import { addressesIn } from '../format.ts';
-import { Answered, CheckField, Form, TextField, useConfirmation, useFields } from '../forms.tsx';
+import { Answered, CheckField, Form, TextField, useConfirmation, useEdited } from '../forms.tsx';
 import { ask, type Mailbox, type OutputOf } from '../server.ts';
 import { useAnswer, useChange } from '../state.ts';
 import { OtherScriptNote } from './other-script.tsx';
@@ -14,19 +14,27 @@ export function ForwardingView({ mailbox }: { mailbox: Mailbox }) {
     <>
       <PageHead title={t.forwarding} about={t.forwardingAbout} />
       {forwardedTo !== null && <p class="notice weak">{t.administratorForwards(forwardedTo)}</p>}
-      <Answered asked={asked}>{(response) => <ForwardingForm mailbox={mailbox} answer={response} />}</Answered>
+      <Answered asked={asked}>{(answer) => <ForwardingForm {...{ mailbox, answer }} reload={asked.reload} />}</Answered>
     </>
   );
 }
 
-function ForwardingForm({ mailbox, answer }: { mailbox: Mailbox; answer: OutputOf<'rules'> }) {
-  const { rules, redirectsOutside, other } = answer;
+function storedOf({ rules: { forwarding }, version }: OutputOf<'rules'>) {
+  return { value: { ...forwarding, to: forwarding.to.join(', ') }, version };
+}
+
+function ForwardingForm(props: { mailbox: Mailbox; answer: OutputOf<'rules'>; reload: () => Promise<void> }) {
+  const { mailbox, answer, reload } = props;
+  const [{ redirectsOutside, other }, stored] = [answer, storedOf(answer)];
   const confirmation = useConfirmation(mailbox);
-  const { values, field } = useFields({ ...rules.forwarding, to: rules.forwarding.to.join(', ') });
-  const change = useChange();
+  const { values, field, ...edited } = useEdited(stored, stored.value);
+  const change = useChange(reload);
   const save = async (): Promise<string> => {
-    const to = addressesIn(values.to);
-    await ask('set-forwarding', { ...values, to, ...confirmation.take() });
+    const [to, password] = [addressesIn(values.to), confirmation.take()];
+    await edited.save({
+      read: async () => storedOf(await ask('rules', {})),
+      write: (own, { version }) => ask('set-forwarding', { ...own, to, version, ...password }),
+    });
     return values.isOn ? t.forwardingOn(to.join(', ')) : t.forwardingOff;
   };
   return (

@@ -2,7 +2,7 @@
 import { PageHead } from '../../parts/layout.tsx';
 import { t } from '../../parts/texts/settings.ts';
 import { localText, moment, msOf, timeZone } from '../format.ts';
-import { Answered, CheckField, Form, TextField, useFields } from '../forms.tsx';
+import { Answered, CheckField, Form, TextField, useEdited } from '../forms.tsx';
 import { ask, type InputOf, type OutputOf } from '../server.ts';
 import { useAnswer, useChange } from '../state.ts';
 import { OtherScriptNote } from './other-script.tsx';
@@ -19,19 +19,27 @@ export function RepliesView() {
   return (
     <>
       <PageHead title={t.replies} about={t.repliesAbout} />
-      <Answered asked={asked}>{(response) => <RepliesForm answer={response} />}</Answered>
+      <Answered asked={asked}>{(response) => <RepliesForm answer={response} reload={asked.reload} />}</Answered>
     </>
   );
 }
 
-function RepliesForm({ answer: { rules, limits, other } }: { answer: OutputOf<'rules'> }) {
+function storedOf({ rules, version }: OutputOf<'rules'>) {
   const { domains: _domains, fromMs, untilMs, ...words } = rules.absence;
-  const { values, field } = useFields({ ...words, from: localText(fromMs), until: localText(untilMs) });
-  const change = useChange();
+  return { value: { ...words, from: localText(fromMs), until: localText(untilMs) }, version };
+}
+
+function RepliesForm({ answer, reload }: { answer: OutputOf<'rules'>; reload: () => Promise<void> }) {
+  const [{ limits, other }, stored] = [answer, storedOf(answer)];
+  const { values, field, ...edited } = useEdited(stored, stored.value);
+  const change = useChange(reload);
   const save = async (): Promise<string> => {
     const { from, until, ...rest } = values;
     const absence = { ...rest, fromMs: msOf(from), untilMs: msOf(until) };
-    await ask('set-absence', absence);
+    await edited.save({
+      read: async () => storedOf(await ask('rules', {})),
+      write: (_own, { version }) => ask('set-absence', { ...absence, version }),
+    });
     return t.repliesSaved(absenceInWords(absence));
   };
   const note = { rows: 5, maxLength: limits.noteCharacters };

@@ -4,17 +4,17 @@ import { useBackButton } from '../../parts/back-button.ts';
 import { PageHead } from '../../parts/layout.tsx';
 import { t } from '../../parts/texts/rules.ts';
 import { t as settings } from '../../parts/texts/settings.ts';
-import { addressesIn } from '../format.ts';
-import { CheckField, ChoiceField, Form, TextField, useConfirmation, useFields } from '../forms.tsx';
-import type { Mailbox, OutputOf } from '../server.ts';
+import { addressesIn, shownFolder } from '../format.ts';
+import { CheckField, ChoiceField, Form, TextField, useConfirmation, useEdited } from '../forms.tsx';
+import { ask, type Mailbox, type OutputOf } from '../server.ts';
 import { type Change, useAnswer } from '../state.ts';
+import { findAgain, type Rule } from './rule-list.ts';
 
 type Answer = OutputOf<'rules'>;
-export type Rule = Answer['rules']['rules'][number];
 type Condition = Rule['conditions'][number];
 
 const NEW_CONDITION: Condition = { field: 'from', test: 'contains', text: '' };
-export const NEW_RULE: Rule = {
+const NEW_RULE: Rule = {
   name: '',
   isOn: true,
   needsAll: true,
@@ -34,35 +34,65 @@ const fields: Readonly<Record<Condition['field'], string>> = {
 const tests: Readonly<Record<Condition['test'], string>> = { contains: t.contains, lacks: t.lacks };
 const choicesOf = <T extends string>(titles: Readonly<Record<T, string>>) => Object.entries(titles) as [T, string][];
 
-export function ruleInWords({ conditions, needsAll, folder, marksRead, flags, forwardTo }: Rule): string {
+function folderInWords(path: string, { folderUses = [] }: Answer): string {
+  return shownFolder(path, (folder) => folderUses.find(([name]) => name === folder)?.[1]);
+}
+
+export function ruleInWords(rule: Rule, answer: Answer): string {
+  const { conditions, needsAll, folder, marksRead, flags, forwardTo } = rule;
   const wanted = conditions.map(({ field, test, text }) => `${fields[field]} ${tests[test]} ${t.quoted(text)}`);
-  const done = [folder === null ? t.keepsInInbox : t.movesTo(folder), marksRead && t.marksRead, flags && t.flags];
+  const filed = folder === null ? t.keepsInInbox : t.movesTo(folderInWords(folder, answer));
+  const done = [filed, marksRead && t.marksRead, flags && t.flags];
   if (forwardTo?.length) done.push(t.forwardsTo(forwardTo.join(', ')));
   return `${wanted.join(needsAll ? t.and : t.or)}: ${done.filter(Boolean).join(', ')}`;
 }
 
 interface RuleFormProps {
-  readonly rule: Rule;
+  /** A new rule has the index after the last. */
+  readonly index: number;
   readonly answer: Answer;
   readonly mailbox: Mailbox;
   readonly change: Change;
-  readonly onSave: (rule: Rule, confirmation: { password?: string }) => Promise<string>;
+  readonly onClose: () => void;
   readonly onCancel: () => void;
 }
 
-export function RuleForm({ rule, answer, mailbox, change, onSave, onCancel }: RuleFormProps) {
+function valuesOf({ folderId: _id, forwardTo = [], ...rule }: Rule) {
+  return { ...rule, forwardTo: forwardTo.join(', ') };
+}
+
+/** A rule is saved as a part of the list that it was read from. */
+function storedOf({ rules: { rules }, version }: Answer, index: number) {
+  return { value: rules[index] && valuesOf(rules[index]), version, rules, index };
+}
+
+export function RuleForm({ index, answer, mailbox, change, onClose, onCancel }: RuleFormProps) {
   const { limits, redirectsOutside } = answer;
-  const { values, field } = useFields({ ...rule, forwardTo: rule.forwardTo?.join(', ') ?? '' });
+  // In a later answer, the index may be that of another rule.
+  const [first] = useState(storedOf(answer, index));
+  const { values, field, ...edited } = useEdited(first, valuesOf(NEW_RULE));
   const confirmation = useConfirmation(mailbox);
   const to = addressesIn(values.forwardTo);
-  const save = (): Promise<string> => {
-    const folderId = values.folder === rule.folder ? rule.folderId : undefined;
-    return onSave({ ...values, folderId, forwardTo: to.length > 0 ? to : undefined }, confirmation.take());
+  const save = async (): Promise<string> => {
+    const [rule, password] = [{ ...values, forwardTo: to.length > 0 ? to : undefined }, confirmation.take()];
+    await edited.save({
+      async read() {
+        const now = await ask('rules', {});
+        return storedOf(now, findAgain(edited.base.rules, edited.base.index, rule, now.rules.rules));
+      },
+      write(_own, { rules, index: at, version }) {
+        const folderId = rule.folder === rules[at]?.folder ? rules[at].folderId : undefined;
+        return ask('set-rules', { rules: rules.toSpliced(at, 1, { ...rule, folderId }), version, ...password });
+      },
+      textsOf: ({ folder }) => ({ folder: folderInWords(folder ?? 'INBOX', answer) }),
+    });
+    onClose();
+    return t.saved;
   };
   useBackButton(true, onCancel);
   return (
     <>
-      <PageHead title={rule === NEW_RULE ? t.newRule : t.editRule} />
+      <PageHead title={first.value ? t.editRule : t.newRule} />
       <div class="panel">
         <Form change={change} button={t.save} onSubmit={save} onCancel={onCancel}>
           <TextField label={t.name} required maxLength={limits.lineCharacters} {...field('name')} />
@@ -70,7 +100,7 @@ export function RuleForm({ rule, answer, mailbox, change, onSave, onCancel }: Ru
           {values.conditions.length > 1 && (
             <CheckField label={t.needsAll} help={t.needsAllHelp} {...field('needsAll')} />
           )}
-          <FolderField {...field('folder')} />
+          <FolderField answer={answer} {...field('folder')} />
           <TextField
             label={t.forwardTo}
             help={redirectsOutside ? t.forwardHelp : `${t.forwardHelp} ${settings.onlyInternal}`}
@@ -125,10 +155,12 @@ function Conditions({ limits, value: all, onChange }: ConditionsProps) {
 /** The choice for a new folder. No real folder can have this name. */
 const NEW_FOLDER = '/';
 
-function FolderField({ value, onChange }: { value: string | null; onChange: (folder: string | null) => void }) {
+function FolderField(props: { answer: Answer; value: string | null; onChange: (folder: string | null) => void }) {
+  const { answer, value, onChange } = props;
   const [isNew, setIsNew] = useState(false);
   const known = (useAnswer('folders').answer ?? []).filter((name) => name !== 'INBOX');
   const names = [...new Set(value === null || isNew ? known : [...known, value])];
+  const folders = names.map((name) => [name, folderInWords(name, answer)] as const);
   const choose = (choice: string): void => {
     setIsNew(choice === NEW_FOLDER);
     onChange(choice === NEW_FOLDER ? '' : choice || null);
@@ -137,7 +169,7 @@ function FolderField({ value, onChange }: { value: string | null; onChange: (fol
     <>
       <ChoiceField
         label={t.folder}
-        choices={[['', t.inbox], ...names.map((name) => [name, name] as const), [NEW_FOLDER, t.newFolder]]}
+        choices={[['', t.inbox], ...folders, [NEW_FOLDER, t.newFolder]]}
         value={isNew ? NEW_FOLDER : (value ?? '')}
         onChange={choose}
       />

@@ -3,12 +3,14 @@ import { useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/layout.tsx';
+import { Conflict, saveOver } from '../../parts/saving.ts';
 import { t } from '../../parts/texts/rules.ts';
 import { Answered, Outcome, RemoveButton } from '../forms.tsx';
 import { ask, type Mailbox, type OutputOf } from '../server.ts';
 import { type Change, useAnswer, useChange } from '../state.ts';
 import { OtherScript } from './other-script.tsx';
-import { NEW_RULE, type Rule, RuleForm, ruleInWords } from './rule-form.tsx';
+import { RuleForm, ruleInWords } from './rule-form.tsx';
+import type { Rule } from './rule-list.ts';
 
 export function RulesView({ mailbox }: { mailbox: Mailbox }) {
   const asked = useAnswer('rules');
@@ -21,22 +23,8 @@ export function RulesView({ mailbox }: { mailbox: Mailbox }) {
   };
   const { answer } = asked;
   if (answer !== undefined && edited !== undefined) {
-    const { rules } = answer.rules;
-    const save = async (rule: Rule, confirmation: { password?: string }): Promise<string> => {
-      await ask('set-rules', { rules: rules.toSpliced(edited, 1, rule), ...confirmation });
-      setEdited(undefined);
-      return t.saved;
-    };
-    return (
-      <RuleForm
-        rule={rules[edited] ?? NEW_RULE}
-        answer={answer}
-        mailbox={mailbox}
-        change={change}
-        onSave={save}
-        onCancel={() => edit()}
-      />
-    );
+    const form = { answer, mailbox, change, index: edited };
+    return <RuleForm {...form} onClose={() => setEdited(undefined)} onCancel={() => edit()} />;
   }
   const count = answer?.rules.rules.length ?? 0;
   return (
@@ -54,12 +42,26 @@ export function RulesView({ mailbox }: { mailbox: Mailbox }) {
   );
 }
 
+function storedOf({ rules: { rules }, version }: OutputOf<'rules'>) {
+  return { value: rules, version };
+}
+
+/** Deletes or reorders. After a conflict there is no input to keep, and the view shows the new list. */
+async function saveList(answer: OutputOf<'rules'>, next: readonly Rule[]): Promise<void> {
+  const read = async () => storedOf(await ask('rules', {}));
+  const write = (rules: readonly Rule[], { version }: Pick<typeof answer, 'version'>) =>
+    ask('set-rules', { rules, version });
+  await saveOver(storedOf(answer), next, { read, write }, () => {
+    throw new Conflict(t.listChanged);
+  });
+}
+
 function RuleList(props: { answer: OutputOf<'rules'>; change: Change; onEdit: (index: number) => void }) {
   const { answer, change, onEdit } = props;
   const { rules } = answer.rules;
   const save = (next: readonly Rule[], done: string): void =>
     change.run(async () => {
-      await ask('set-rules', { rules: next });
+      await saveList(answer, next);
       return done;
     });
   const raised = (rule: Rule, index: number) => rules.toSpliced(index, 1).toSpliced(index - 1, 0, rule);
@@ -77,7 +79,7 @@ function RuleList(props: { answer: OutputOf<'rules'>; change: Change; onEdit: (i
             <li key={`${index} ${rule.name}`}>
               <div>
                 <strong>{rule.name}</strong> {!rule.isOn && <span class="badge weak">{t.off}</span>}
-                <p class="quiet">{ruleInWords(rule)}</p>
+                <p class="quiet">{ruleInWords(rule, answer)}</p>
               </div>
               <div class="actions">
                 {index > 0 && button(t.moveUp, rule, () => save(raised(rule, index), t.reordered))}

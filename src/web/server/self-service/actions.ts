@@ -17,6 +17,7 @@ import { MAX_ADDRESS_BYTES } from '../../../mail/limits.ts';
 import { listNames } from '../../../mail/policy/sender-lists.ts';
 import {
   absenceSchema,
+  checkRulesVersion,
   newForwardingRules,
   simpleRuleLimits,
   simpleRulesSchema,
@@ -45,6 +46,19 @@ const confirmation = { password: v.optional(typed) };
 
 async function confirm(visit: Visit, password: string | undefined): Promise<void> {
   if (visit.settings().confirmsPassword) await visit.logins.confirm(visit, password, visit.place);
+}
+
+/** The version that `rules` has returned. */
+const rulesVersion = { version: v.optional(text(64)) };
+
+/**
+ * Reads the rules that a change is based on. The copy checks the version again as it writes. This check keeps an
+ * outdated form from being asked for the password of a rule that has been deleted since.
+ */
+async function rulesAt({ mailbox }: Visit, version: string | undefined) {
+  const current = await mailbox.read(methods.simpleRules, {});
+  checkRulesVersion(version, current.version);
+  return current.rules;
 }
 
 /** These need no session. */
@@ -90,28 +104,31 @@ const mailActions = {
     ...(await mailbox.read(methods.simpleRules, {})),
     limits: simpleRuleLimits,
   })),
-  'set-absence': action(v.omit(absenceSchema, ['domains']).entries, async ({ mailbox, log }, absence) => {
-    await mailbox.change(methods.setSimpleRules, { absence });
-    log('automatic replies were set', { isOn: absence.isOn });
-  }),
+  'set-absence': action(
+    { ...v.omit(absenceSchema, ['domains']).entries, ...rulesVersion },
+    async (visit, { version, ...absence }) => {
+      await rulesAt(visit, version);
+      await visit.mailbox.change(methods.setSimpleRules, { absence, version });
+      visit.log('automatic replies were set', { isOn: absence.isOn });
+    },
+  ),
   'set-forwarding': action(
-    { ...simpleRulesSchema.entries.forwarding.entries, ...confirmation },
-    async (visit, given) => {
-      const { password, ...forwarding } = given;
+    { ...simpleRulesSchema.entries.forwarding.entries, ...rulesVersion, ...confirmation },
+    async (visit, { password, version, ...forwarding }) => {
+      await rulesAt(visit, version);
       if (forwarding.isOn) await confirm(visit, password);
-      await visit.mailbox.change(methods.setSimpleRules, { forwarding });
+      await visit.mailbox.change(methods.setSimpleRules, { forwarding, version });
       visit.log('forwarding was set', { ...forwarding, to: forwarding.to.join(', ') });
     },
   ),
   'set-rules': action(
-    { rules: simpleRulesSchema.entries.rules, ...confirmation },
-    async (visit, { rules, password }) => {
+    { rules: simpleRulesSchema.entries.rules, ...rulesVersion, ...confirmation },
+    async (visit, { rules, version, password }) => {
       const { mailbox, log } = visit;
-      const mayForward = rules.some(({ forwardTo }) => forwardTo);
-      const before = mayForward ? (await mailbox.read(methods.simpleRules, {})).rules.rules : [];
+      const before = (await rulesAt(visit, version)).rules;
       const to = newForwardingRules(before, rules).flatMap(({ forwardTo = [] }) => forwardTo);
       if (to.length > 0) await confirm(visit, password);
-      await mailbox.change(methods.setSimpleRules, { rules });
+      await mailbox.change(methods.setSimpleRules, { rules, version });
       log('rules were set', { rules: rules.length, ...(to.length > 0 && { to: to.join(', ') }) });
     },
   ),

@@ -71,6 +71,7 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     'remove-second-factor': { code: '' },
     'end-session': { id: '' },
     tasks: { collection, zone: 'UTC' },
+    task: event,
     'save-task': { ...event, key: change.key, version: null, changes: {} },
     'delete-task': { ...event, key: change.key, version: '' },
     'save-label': { keyword: 'a', name: 'A', colour: '#000000' },
@@ -192,6 +193,21 @@ test('self-service: rules: are Sieve, leave a script of another program as it is
   await forward(BO);
   const fields = { mailbox: ANNA, remoteAddress: '192.0.2.1', isOn: true, to: BO, keepsCopy: true };
   assert.deepEqual(logged.at(-1), { event: 'self-service: forwarding was set', fields });
+});
+
+test('self-service: an outdated form: cannot bring back a deleted rule, a forwarding or a reply', async () => {
+  const { ask, enter, pageSettings } = await pageWorld();
+  const session = await enter(ANNA);
+  const rules = [{ ...RULE, forwardTo: [BO] }];
+  await ask(session, 'set-rules', { rules });
+  const { version } = await ask(session, 'rules');
+  await ask(session, 'set-rules', { rules: [], version });
+  pageSettings.confirmsPassword = true;
+  const forwarding = { isOn: true, to: [BO], keepsCopy: true };
+  await assert.rejects(ask(session, 'set-rules', { rules, version }), /PreconditionFailed/);
+  await assert.rejects(ask(session, 'set-forwarding', { ...forwarding, version }), /PreconditionFailed/);
+  await assert.rejects(ask(session, 'set-absence', { ...NO_ABSENCE, internal: 'Away', version }), /PreconditionFailed/);
+  assert.deepEqual((await ask(session, 'rules')).rules, NO_RULES);
 });
 
 test('self-service: deleted mail: is listed with decoded subject and sender, and comes back once', async () => {

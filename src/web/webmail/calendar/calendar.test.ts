@@ -12,7 +12,7 @@ import {
   spanOfDays,
   wallTimeIn,
 } from './dates.ts';
-import { blankFields, changesOf, draftOf, spanOf, withStart } from './draft.ts';
+import { type Attendee, blankFields, changesOf, draftOf, mergeDrafts, spanOf, withStart } from './draft.ts';
 import { DISMISSED, dueReminders, ownerIsReminded, rings, withRecord } from './due-reminders.ts';
 import { timesText } from './format.ts';
 import { fitRow, inColumn, inRow } from './layout.ts';
@@ -171,4 +171,17 @@ test("reminders: a new event in another's calendar: is also the owner's, by defa
   const reminded = (chosen?: boolean) => calendars.map((each) => ownerIsReminded(each, chosen));
   assert.deepEqual(reminded(), [true, false, undefined, undefined]);
   assert.deepEqual([reminded(false)[0], reminded(true)[1]], [false, true]);
+});
+
+test('event form: the event was changed elsewhere: its times stay together, and no attendee is doubled', () => {
+  const blank = draftOf(blankFields(span('01-04T09:00Z', '01-04T10:00Z'), 15), ZONE);
+  const guest = (address: string, more = {}) => ({ address, isOptional: false, ...more }) as Attendee;
+  const answered = { answer: 'ACCEPTED' };
+  const base = { ...blank, attendees: [guest('a'), guest('b')] };
+  const own = { ...base, endTime: '11:30', attendees: [guest('a', { isOptional: true }), guest('c')] };
+  const attendees = [guest('a', answered), guest('b', answered), guest('d')];
+  const other = { ...base, title: 'Theirs', startTime: '14:00', endTime: '15:00', attendees };
+  const merged = [guest('a', { isOptional: true, ...answered }), guest('c'), guest('d')];
+  assert.deepEqual(mergeDrafts(base, own, other), { ...own, title: 'Theirs', attendees: merged });
+  assert.deepEqual(mergeDrafts(base, { ...base, notes: 'Mine' }, other), { ...other, notes: 'Mine' });
 });

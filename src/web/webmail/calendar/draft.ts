@@ -1,4 +1,5 @@
 /** The values of an event's form, and the changes that the server gets. */
+import { changedFields, merge } from '../../parts/saving.ts';
 import type { InputOf, OutputOf } from '../../self-service/server.ts';
 import {
   addDays,
@@ -72,6 +73,21 @@ export function withStart(draft: Draft, start: Partial<Pick<Times, 'startDay' | 
   const follows = next.repeat?.weekdays.join() === String(weekdayOf(valid.startDay));
   const repeat = next.repeat && follows ? { ...next.repeat, weekdays: [weekdayOf(next.startDay)] } : next.repeat;
   return { ...next, endDay, endTime, repeat };
+}
+
+/** `merge` for an event. Its times count as one field, and each attendee is listed once. */
+export function mergeDrafts(base: Draft, own: Draft, other: Draft): Draft {
+  const times = ({ isAllDay, zone, startDay, startTime, endDay, endTime }: Times): Times => {
+    return { isAllDay, zone, startDay, startTime, endDay, endTime };
+  };
+  const isMoved = Object.keys(changedFields(times(base), times(own))).length > 0;
+  const entryOf = ({ attendees }: Draft, address: string) => attendees.find((each) => each.address === address);
+  // An attendee whom the user has removed stays removed, although he has answered since.
+  const addresses = ({ attendees }: Draft) => ({ all: attendees.map(({ address }) => address) });
+  const attendees = merge(addresses(base), addresses(own), addresses(other)).all.map((address) =>
+    merge(entryOf(base, address), entryOf(own, address) ?? entryOf(other, address)!, entryOf(other, address)),
+  );
+  return { ...merge(base, own, other), ...times(isMoved ? own : other), attendees };
 }
 
 /** Only what differs, so that the server keeps the rest. With `isNew` everything is sent. */

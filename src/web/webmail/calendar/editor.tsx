@@ -2,19 +2,29 @@
 import { useRef, useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Fault } from '../../parts/layout.tsx';
+import { type Stored, saveOver, unlessGone } from '../../parts/saving.ts';
 import { t } from '../../parts/texts/calendar.ts';
 import { t as names } from '../../parts/texts/collections.ts';
 import { t as common } from '../../parts/texts/common.ts';
 import { CheckField, ChoiceField, TextField } from '../../self-service/forms.tsx';
 import { callAction } from '../client/actions.ts';
 import { useObserved, Value } from '../client/observable.ts';
-import { errorText, isJmapError } from '../client/responses.ts';
+import { errorText } from '../client/responses.ts';
 import { type Collection, collections, idOf, labelOf, mayWrite } from '../collections/collections.ts';
 import { openDialog } from '../ui/dialogs.tsx';
 import { showToast } from '../ui/toasts.tsx';
 import { Attendees } from './attendees.tsx';
 import { browserZone, type Span } from './dates.ts';
-import { blankFields, changesOf, type Draft, draftOf, type EventFields, sendsMail, spanOf } from './draft.ts';
+import {
+  blankFields,
+  changesOf,
+  type Draft,
+  draftOf,
+  type EventFields,
+  mergeDrafts,
+  sendsMail,
+  spanOf,
+} from './draft.ts';
 import { ownerIsReminded } from './due-reminders.ts';
 import { type CalendarEvent, eventRef, reloadEvents } from './events.ts';
 import { reminderText } from './format.ts';
@@ -25,10 +35,10 @@ import { RepeatFields, TimeFields } from './time-fields.tsx';
 /** The form's state, which outlives its dialog. */
 interface Editing {
   /** Undefined for a new event. */
-  readonly event: CalendarEvent | undefined;
-  readonly name: string;
-  readonly scope: 'occurrence' | 'following' | 'series';
-  readonly before: Draft;
+  event: CalendarEvent | undefined;
+  name: string;
+  scope: 'occurrence' | 'following' | 'series';
+  before: Draft;
   readonly draft: Value<Draft>;
   readonly calendar: Value<Collection>;
   /** Undefined until the user chooses. */
@@ -40,6 +50,8 @@ interface Editing {
   close?: (() => void) | undefined;
 }
 
+type StoredEvent = Stored<Draft> & Pick<Editing, 'version'>;
+
 export function createEvent(span: Span): void {
   const writable = collections.ofKind('calendar').filter(mayWrite);
   const calendar = writable.find(isShown) ?? writable[0];
@@ -47,7 +59,11 @@ export function createEvent(span: Span): void {
 }
 
 export function editEvent(event: CalendarEvent, scope: Editing['scope'], fields: EventFields): void {
-  start(event, scope, scope === 'occurrence' ? { ...fields, repeat: null, customRule: null } : fields, event.calendar);
+  start(event, scope, inScope(scope, fields), event.calendar);
+}
+
+function inScope(scope: Editing['scope'], fields: EventFields): EventFields {
+  return scope === 'occurrence' ? { ...fields, repeat: null, customRule: null } : fields;
 }
 
 function start(event: CalendarEvent | undefined, scope: Editing['scope'], fields: EventFields, to: Collection): void {
@@ -63,7 +79,7 @@ function start(event: CalendarEvent | undefined, scope: Editing['scope'], fields
 }
 
 async function open(editing: Editing): Promise<void> {
-  const { event, scope, draft, before, status } = editing;
+  const { event, scope, draft, status } = editing;
   const title = event
     ? scope === 'series' && event.recurrenceIdMs !== undefined
       ? t.editSeries
@@ -76,12 +92,12 @@ async function open(editing: Editing): Promise<void> {
     return <EventForm editing={editing} />;
   });
   editing.close = undefined;
-  if (status.value.phase === 'editing' && draft.value !== before)
+  if (status.value.phase === 'editing' && draft.value !== editing.before)
     showToast({ text: t.discarded, undo: () => void open(editing) });
 }
 
 async function save(editing: Editing): Promise<void> {
-  const { event, name, scope, before, status, version } = editing;
+  const { event, name, scope, before, status } = editing;
   const [draft, calendar] = [editing.draft.value, editing.calendar.value];
   if (spanOf(draft) === undefined) return status.set({ phase: 'editing', fault: t.endBeforeStart });
   if (draft.isPrivate && calendar.privateEvents === 'none')
@@ -96,15 +112,22 @@ async function save(editing: Editing): Promise<void> {
   const input = JSON.stringify([ref, changes, moveTo, remindsOwner]);
   if (editing.last?.input !== input) editing.last = { input, key: crypto.randomUUID() };
   status.set({ phase: 'saving' });
+  const request = { ...ref, scope, changes, moveTo, remindsOwner, key: editing.last.key };
+  const read = async (): Promise<StoredEvent> => {
+    const found = await unlessGone(callAction('event', ref));
+    const fields = found?.[scope === 'series' ? 'whole' : scope] ?? found?.occurrence;
+    if (!found || !fields) return { value: undefined, version: null };
+    return { value: draftOf(inScope(scope, fields), browserZone()), version: found.version };
+  };
+  const write = (_draft: Draft, { version }: StoredEvent) => callAction('save-event', { ...request, version });
   try {
+    const base = { value: event && before, version: editing.version };
+    // With `moveTo` among the values, an event that is still in its old calendar does not count as saved.
+    const own = { ...draft, moveTo };
     if (Object.keys(changes).length > 0 || moveTo !== undefined)
-      await callAction('save-event', { ...ref, scope, version, changes, moveTo, remindsOwner, key: editing.last.key });
+      await saveOver<Draft, StoredEvent>(base, own, { read, write }, (current) => rebase(editing, current));
   } catch (error) {
-    const current = isJmapError(error, 'EventChanged')
-      ? await callAction('event', ref).catch(() => undefined)
-      : undefined;
-    editing.version = current?.version ?? version;
-    status.set({ phase: 'editing', fault: current ? t.changedElsewhere : errorText(error) });
+    status.set({ phase: 'editing', fault: errorText(error) });
     return editing.close ? undefined : await open(editing);
   }
   status.set({ phase: 'saved' });
@@ -114,6 +137,16 @@ async function save(editing: Editing): Promise<void> {
   // Rooms answer within moments.
   if (draft.attendees.length > 0)
     for (const delayMs of limits.answerPollsMs) setTimeout(() => void collections.refresh(), delayMs);
+}
+
+/** The form of an event that has been deleted becomes that of a new one. */
+function rebase(editing: Editing, { value, version }: StoredEvent): void {
+  const own = editing.draft.value;
+  const draft = value ? mergeDrafts(editing.before, own, value) : { ...own, customRule: null };
+  if (value === undefined)
+    Object.assign(editing, { event: undefined, name: `${crypto.randomUUID()}.ics`, scope: 'series' });
+  Object.assign(editing, { before: value ?? { ...draft, attendees: [] }, version });
+  editing.draft.set(draft);
 }
 
 const REMINDER_MINUTES = [null, 0, 5, 10, 15, 30, 60, 120, 360, 1_440, 2_880, 10_080];

@@ -1,8 +1,9 @@
 /** Creates, changes and deletes tasks. */
 import { useState } from 'preact/hooks';
+import { unlessGone } from '../../parts/saving.ts';
 import { t as events } from '../../parts/texts/calendar.ts';
 import { t } from '../../parts/texts/tasks.ts';
-import { ChoiceField, TextField, useFields } from '../../self-service/forms.tsx';
+import { ChoiceField, TextField, useEdited } from '../../self-service/forms.tsx';
 import type { InputOf, OutputOf } from '../../self-service/server.ts';
 import { callAction } from '../client/actions.ts';
 import { isJmapError, JmapError } from '../client/responses.ts';
@@ -33,7 +34,7 @@ async function write(request: Promise<unknown>): Promise<void> {
     await request;
   } catch (error) {
     if (!isJmapError(error, 'EventChanged', 'EventNotFound')) throw error;
-    throw new JmapError({ type: 'conflict', description: t.changedElsewhere }, 200, true);
+    throw new JmapError({ type: error.type, description: t.changedElsewhere }, 200, true);
   } finally {
     await collections.refresh();
   }
@@ -63,13 +64,24 @@ export function editTask(task?: Task): void {
     ));
 }
 
+/** The value has `reminderMs`, because a draft holds a reminder only once the user has changed it. */
+function storedOf(task: OutputOf<'task'> | undefined) {
+  return { value: task && { ...taskDraftOf(task), reminderMs: task.reminderMs }, version: task?.version ?? null, task };
+}
+
 function TaskForm({ task, first, close }: { task: Task | undefined; first: Collection; close: () => void }) {
-  const { values, field } = useFields(taskDraftOf(task));
-  const [place, setPlace] = useState(task ?? newPlace(first));
+  const { base, values, field, ...edited } = useEdited(storedOf(task), { ...taskDraftOf(undefined), reminderMs: null });
+  // For a new task, and for one that is deleted while the form is open.
+  const [place, setPlace] = useState(newPlace(first));
   const lists = writableLists();
   const save = async (): Promise<void> => {
-    const changes = taskChangesOf(task, values, browserZone());
-    if (Object.keys(changes).length > 0) await saveTask(place, changes);
+    await edited.save({
+      read: async () => storedOf(await unlessGone(callAction('task', eventRef(task ?? place)))),
+      async write(own, { task: before, version }) {
+        const changes = taskChangesOf(before, own, browserZone());
+        if (Object.keys(changes).length > 0) await saveTask(task && version ? { ...task, version } : place, changes);
+      },
+    });
     close();
   };
   return (
@@ -83,13 +95,13 @@ function TaskForm({ task, first, close }: { task: Task | undefined; first: Colle
           {...field('title')}
         />
       )}
-      {!task?.repeats && <TextField label={t.due} type="date" {...field('dueDay')} />}
+      {!base.task?.repeats && <TextField label={t.due} type="date" {...field('dueDay')} />}
       <TextField
         label={events.reminder}
         type="datetime-local"
         help={place.calendar.access === 'write' ? events.remindsOnlyYou : t.remindsWhenDue}
         {...field('reminder')}
-        value={reminderOf(task, values, browserZone())}
+        value={reminderOf(base.task, values, browserZone())}
       />
       {task === undefined && lists.length > 1 && (
         <ChoiceField

@@ -70,7 +70,8 @@ export class MailCache extends Observable {
   /** Emails that may have missed a change, because /changes was not available. */
   #staleEmails = new WeakSet<EmailSummary>();
   #state: string | undefined;
-  #mailboxState: string | undefined;
+  /** The state in which `mailboxes` were read. */
+  mailboxState: string | undefined;
   #queue: Promise<unknown> = Promise.resolve();
   #expectsMoves = false;
   #waitingSync: Promise<void> | undefined;
@@ -217,8 +218,8 @@ export class MailCache extends Observable {
    */
   async syncTo(states: Readonly<Record<string, string>>): Promise<void> {
     await this.#queue;
-    const { Email = this.#state, Mailbox = this.#mailboxState } = states;
-    if (Email !== this.#state || Mailbox !== this.#mailboxState || this.error !== undefined)
+    const { Email = this.#state, Mailbox = this.mailboxState } = states;
+    if (Email !== this.#state || Mailbox !== this.mailboxState || this.error !== undefined)
       await this.sync('Thread' in states);
   }
 
@@ -249,7 +250,7 @@ export class MailCache extends Observable {
     const { list, state } = responses.get<GetResponse<Mailbox>>('mailboxes');
     // An email that was loaded after its move already has its new folders, so only the counts show that move.
     if (totalsOf(list) !== totalsOf(this.mailboxes ?? [])) this.placementRevision++;
-    [this.mailboxes, this.#mailboxState] = [list, state];
+    [this.mailboxes, this.mailboxState] = [list, state];
     try {
       if (this.#state !== undefined && !responses.get<Changes>('changes').hasMoreChanges) {
         this.#prefetched = query && { key: JSON.stringify(query), responses };

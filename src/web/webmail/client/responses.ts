@@ -1,4 +1,5 @@
 /** Reads JMAP responses, and turns their errors into exceptions and texts. */
+import { Conflict } from '../../parts/saving.ts';
 import { errorTexts, t } from '../../parts/texts/common.ts';
 import type { Invocation, SetError, SetResponse } from './types.ts';
 
@@ -28,6 +29,7 @@ export function isTemporary(error: unknown): boolean {
 }
 
 export function errorText(error: unknown): string {
+  if (error instanceof Conflict) return error.message;
   if (!(error instanceof JmapError) || isTemporary(error)) return t.unreachable;
   if (error.isForUser) return error.message;
   return new Map(Object.entries(errorTexts)).get(error.type) ?? t.refused(error.message);

@@ -3,6 +3,7 @@ import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Copyable } from '../../parts/copy.tsx';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Fault } from '../../parts/layout.tsx';
+import { Conflict, saveOver } from '../../parts/saving.ts';
 import { t as common } from '../../parts/texts/common.ts';
 import { t } from '../../parts/texts/publishing.ts';
 import { ChoiceField, useConfirmation } from '../../self-service/forms.tsx';
@@ -32,6 +33,11 @@ export function PublishSection({ shown }: { shown: Collection }) {
 /** Only one dialog can be open, so a step that ends a link is confirmed in place. */
 type Step = 'renew' | 'end';
 
+function storedOf(found: Published | null) {
+  return { value: found ? { detail: found.detail } : undefined, version: found?.detail ?? null, found };
+}
+type Stored = ReturnType<typeof storedOf>;
+
 function PublishForm({ shown, first }: { shown: Collection; first: State }) {
   const { isAllowed, confirmsPassword } = first;
   const collection = refOf(shown);
@@ -52,7 +58,16 @@ function PublishForm({ shown, first }: { shown: Collection; first: State }) {
       setPublished(null);
       return show(t.ended);
     }
-    setPublished(await callAction('publish', { collection, detail, renews: step === 'renew', ...confirmation.take() }));
+    const request = { collection, detail, renews: step === 'renew', ...confirmation.take() };
+    const read = async () => storedOf((await callAction('publication', { collection })).published);
+    const write = (_own: object, { version }: Stored) =>
+      callAction('publish', { ...request, version }).then(setPublished);
+    await saveOver<object, Stored>(storedOf(published), { detail }, { read, write }, ({ found }) => {
+      setPublished(found);
+      if (found && detail === published?.detail) setDetail(found.detail);
+      show('');
+      throw new Conflict(found ? t.changedElsewhere(t.details[found.detail]) : t.endedElsewhere);
+    });
     show(step ? t.renewed : published === null ? t.published : published.detail === detail ? '' : t.saved);
   };
   const verb = step ? t[step] : isAllowed && verbFor(published, detail);

@@ -1,13 +1,13 @@
 /** The settings for writing: the name and signature of each address, and this browser's preferences. */
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import { Fault, PageHead, Panel } from '../../parts/layout.tsx';
 import { Refusal } from '../../parts/request.ts';
 import { t } from '../../parts/texts/compose.ts';
-import { ChoiceField, Form, TextField, useFields } from '../../self-service/forms.tsx';
+import { ChoiceField, Form, TextField, useEdited } from '../../self-service/forms.tsx';
 import { useChange } from '../../self-service/state.ts';
 import { call, ownAccountId, session } from '../client/jmap.ts';
 import { useObserved } from '../client/observable.ts';
-import { checkSet, errorText } from '../client/responses.ts';
+import { checkSet, errorText, JmapError } from '../client/responses.ts';
 import type { SetResponse } from '../client/types.ts';
 import { formatAddress, isValidAddress, parseAddresses } from './draft/addresses.ts';
 import type { Identity } from './draft/draft.ts';
@@ -15,7 +15,7 @@ import { composeLimits } from './draft/limits.ts';
 import { signatureOf } from './editor/editor-html.ts';
 import { RichEditor } from './editor/rich-editor.tsx';
 import { fitSignature } from './editor/signature-pictures.ts';
-import { identities, identityKey, loadIdentities, preferredFormat, undoSeconds } from './identities.ts';
+import { identities, identityKey, loadAccount, loadIdentities, preferredFormat, undoSeconds } from './identities.ts';
 
 export function IdentitiesView() {
   const [fault, setFault] = useState('');
@@ -32,10 +32,23 @@ export function IdentitiesView() {
   );
 }
 
+function storedOf(identity: Identity) {
+  const replyTo = identity.replyTo?.map(formatAddress).join(', ') ?? '';
+  return { value: { name: identity.name, replyTo, signature: signatureOf(identity) }, version: identity.state };
+}
+
+async function readAgain(identity: Identity) {
+  await loadAccount(identity.accountId);
+  const found = identities.value.find((each) => identityKey(each) === identityKey(identity));
+  if (found === undefined) throw new JmapError({ type: 'notFound' });
+  return storedOf(found);
+}
+
 function IdentityForm({ identity }: { identity: Identity }) {
-  const { accountId, id, email, name } = identity;
-  const { values, field } = useFields({ name, replyTo: identity.replyTo?.map(formatAddress).join(', ') ?? '' });
-  const [signature, setSignature] = useState(() => signatureOf(identity));
+  const { accountId, id, email } = identity;
+  const stored = useMemo(() => storedOf(identity), [identity]);
+  const { values, field, ...edited } = useEdited(stored, stored.value);
+  const { signature } = values;
   const change = useChange();
   const save = async (): Promise<string> => {
     const replyTo = parseAddresses(values.replyTo);
@@ -51,13 +64,20 @@ function IdentityForm({ identity }: { identity: Identity }) {
       htmlSignature,
     };
     try {
-      checkSet(await call<SetResponse>('Identity/set', { accountId, update: { [id]: patch } }));
+      await edited.save({
+        read: () => readAgain(identity),
+        write: async (_own, { version: ifInState }) =>
+          checkSet(await call<SetResponse>('Identity/set', { accountId, ifInState, update: { [id]: patch } })),
+        textsOf: (other) => ({ signature: other.signature.text.trim() }),
+      });
     } catch (error) {
       throw new Refusal(400, errorText(error));
     }
     identities.set(
       identities.value.map((each) => (identityKey(each) === identityKey(identity) ? { ...each, ...patch } : each)),
     );
+    // The form needs the new state. Without it, the next save first reads the identity again.
+    await loadAccount(accountId).catch(console.warn);
     return t.identitySaved;
   };
   return (
@@ -67,7 +87,7 @@ function IdentityForm({ identity }: { identity: Identity }) {
         <TextField label={t.replyTo} help={t.replyToHelp} isLiteral {...field('replyTo')} />
         <div class="field signature-field">
           <span aria-hidden="true">{t.signature}</span>
-          <RichEditor label={t.signature} html={signature.html} onChange={setSignature} />
+          <RichEditor label={t.signature} html={signature.html} onChange={field('signature').onChange} />
         </div>
       </Form>
     </Panel>

@@ -14,10 +14,10 @@ export function identityKey({ accountId, id }: Identity): string {
 
 const PROPERTIES = 'email name replyTo bcc textSignature htmlSignature delegation'.split(' ');
 
-async function loadAccount(accountId: string): Promise<void> {
+export async function loadAccount(accountId: string): Promise<void> {
   const get = (properties: string[] | null) => call<GetResponse<Identity>>('Identity/get', { accountId, properties });
   // During a rolling upgrade, the copy may not know `delegation`.
-  const { list } = await get(PROPERTIES).catch((error: unknown) =>
+  const { list, state } = await get(PROPERTIES).catch((error: unknown) =>
     isJmapError(error, 'invalidArguments') ? get(null) : Promise.reject(error),
   );
   const { accounts } = session();
@@ -26,7 +26,7 @@ async function loadAccount(accountId: string): Promise<void> {
     .filter(({ delegation }) => accountId === ownAccountId() || delegation?.accountId === accountId)
     .map((identity) => {
       const senderAddress = identity.delegation?.isOnBehalf ? accounts[ownAccountId()]?.name : undefined;
-      return { ...identity, accountId, senderAddress };
+      return { ...identity, accountId, senderAddress, state };
     });
   const rank = (each: Identity) =>
     `${Number(each.accountId !== ownAccountId())} ${each.accountId} ${Number(each.email !== accounts[each.accountId]?.name)}`;

@@ -1,8 +1,10 @@
 /** Creates, edits and deletes contacts. A conflict with another device keeps the form open with both changes. */
 import { useState } from 'preact/hooks';
+import { unlessGone } from '../../parts/saving.ts';
 import { t as compose } from '../../parts/texts/compose.ts';
 import { t } from '../../parts/texts/contacts.ts';
 import { actionLabels, t as mail } from '../../parts/texts/mail.ts';
+import { useEdited } from '../../self-service/forms.tsx';
 import { callAction } from '../client/actions.ts';
 import { isJmapError, JmapError } from '../client/responses.ts';
 import type { EmailAddress } from '../client/types.ts';
@@ -12,7 +14,7 @@ import { CollectionField } from '../collections/transfer-dialogs.tsx';
 import { DialogForm } from '../ui/dialog-form.tsx';
 import { confirmAction, openDialog } from '../ui/dialogs.tsx';
 import { showError, showToast } from '../ui/toasts.tsx';
-import { type Contact, contactFrom, EMPTY_CONTACT, mergeContacts, newInvalidEmail } from './contact.ts';
+import { type Contact, contactFrom, EMPTY_CONTACT, newInvalidEmail } from './contact.ts';
 import { ContactFields } from './contact-fields.tsx';
 
 interface Version {
@@ -73,38 +75,28 @@ function ContactForm({
   choices: Collection[];
   close: (saved?: Version) => void;
 }) {
-  const [base, setBase] = useState(first);
-  const [contact, setContact] = useState(first.contact);
-  const place = { collection: bookRef(base.collection), name: base.name };
-  const rebase = async (): Promise<JmapError> => {
-    const current = await callAction('contact', place).catch((error: unknown) => {
-      if (!isJmapError(error, 'ObjectNotFound')) throw error;
-    });
-    setBase({ ...base, ...(current ?? { etag: null }) });
-    if (current) setContact((own) => mergeContacts(base.contact, own, current.contact));
-    return refusal(current ? t.changedElsewhere : t.deletedElsewhere);
-  };
+  const stored = { value: first.etag === null ? undefined : first.contact, version: first.etag };
+  const { base, values: contact, ...edited } = useEdited(stored, first.contact);
+  const [collection, setCollection] = useState(first.collection);
+  const place = { collection: bookRef(collection), name: first.name };
   const save = async (): Promise<void> => {
-    const invalid = newInvalidEmail(base.contact, contact);
+    const invalid = newInvalidEmail(base.value ?? first.contact, contact);
     if (invalid) throw refusal(compose.invalidAddress(invalid));
-    try {
-      await callAction('save-contact', { ...place, etag: base.etag, key: crypto.randomUUID(), contact });
-    } catch (error) {
-      throw isJmapError(error, 'PreconditionFailed', 'ObjectNotFound') ? await rebase() : error;
-    }
-    await bookOf(base.collection).sync();
-    close(base);
+    await edited.save({
+      async read() {
+        const found = await unlessGone(callAction('contact', place));
+        return { value: found?.contact, version: found?.etag ?? null };
+      },
+      write: (own, { version: etag }) =>
+        callAction('save-contact', { ...place, etag, key: crypto.randomUUID(), contact: own }),
+    });
+    await bookOf(collection).sync();
+    close({ ...first, collection });
   };
   return (
     <DialogForm verb={mail.save} onSubmit={save} onCancel={() => close()}>
-      <ContactFields contact={contact} onChange={setContact} />
-      {base.etag === null && (
-        <CollectionField
-          choices={choices}
-          value={base.collection}
-          onChange={(collection) => setBase({ ...base, collection })}
-        />
-      )}
+      <ContactFields contact={contact} onChange={edited.update} />
+      {base.version === null && <CollectionField choices={choices} value={collection} onChange={setCollection} />}
     </DialogForm>
   );
 }

@@ -1,29 +1,9 @@
 /** The decisions of the contact form. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { contactFrom, EMPTY_CONTACT, mergeContacts, newInvalidEmail, withText } from './contact.ts';
+import { contactFrom, EMPTY_CONTACT, newInvalidEmail, withText } from './contact.ts';
 
 const entries = (...values: string[]) => values.map((value) => ({ type: 'work' as const, value }));
-
-test('contact form: two devices changed a contact: the result has the changes of both', () => {
-  const base = { ...EMPTY_CONTACT, title: 'Clerk', note: 'old', phones: entries('1', '2', '3') };
-  const own = { ...base, title: 'Director', nickname: 'Mine', phones: entries('2', '3', '4') };
-  const other = {
-    ...base,
-    note: 'new',
-    nickname: 'Theirs',
-    phones: entries('1', '2', '5'),
-    emails: entries('a@b.test'),
-  };
-  assert.deepEqual(mergeContacts(base, own, other), {
-    ...EMPTY_CONTACT,
-    title: 'Director',
-    note: 'new',
-    nickname: 'Mine',
-    phones: entries('2', '4', '5'),
-    emails: entries('a@b.test'),
-  });
-});
 
 test('contact form: a name is edited: the display name follows, unless it has a form of its own', () => {
   const renamed = (fullName: string): string =>

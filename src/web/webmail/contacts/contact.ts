@@ -63,24 +63,3 @@ export function newInvalidEmail(base: Contact, { emails }: Contact): string | un
   const typed = emails.filter(({ value }) => !base.emails.some((each) => each.value === value));
   return typed.map(({ value }) => value.trim()).find((email) => email !== '' && !isValidAddress({ name: null, email }));
 }
-
-/** Applies the user's changes of `base` to another device's version. Where both changed a text, the user's stays. */
-export function mergeContacts(base: Contact, own: Contact, other: Contact): Contact {
-  const has = (list: readonly object[], entry: object) => list.some((each) => keyOf(each) === keyOf(entry));
-  const mergeList = <T extends object>(before: readonly T[], mine: readonly T[], theirs: readonly T[]): T[] => [
-    ...mine.filter((entry) => has(theirs, entry) || !has(before, entry)),
-    ...theirs.filter((entry) => !has(mine, entry) && !has(before, entry)),
-  ];
-  const ownChanges = Object.entries(own).filter(([name, value]) => value !== base[name as keyof Contact]);
-  return {
-    ...other,
-    ...Object.fromEntries(ownChanges),
-    emails: mergeList(base.emails, own.emails, other.emails),
-    phones: mergeList(base.phones, own.phones, other.phones),
-    addresses: mergeList(base.addresses, own.addresses, other.addresses),
-  };
-}
-
-function keyOf(entry: object): string {
-  return JSON.stringify(entry, Object.keys(entry).sort());
-}

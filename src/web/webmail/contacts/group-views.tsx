@@ -2,8 +2,8 @@
 import { useState } from 'preact/hooks';
 import { t } from '../../parts/texts/groups.ts';
 import { t as mail } from '../../parts/texts/mail.ts';
+import { useEdited } from '../../self-service/forms.tsx';
 import { callAction } from '../client/actions.ts';
-import { isJmapError, JmapError } from '../client/responses.ts';
 import { bookOf, bookRef, type Row } from '../collections/address-books.ts';
 import type { Collection } from '../collections/collections.ts';
 import { type Group, memberKey, memberUri } from '../collections/groups.ts';
@@ -37,27 +37,29 @@ interface FormProps {
   readonly close: (name?: string) => void;
 }
 
+function storedOf(row: Row | undefined) {
+  return { value: row && { label: row.label, members: row.members ?? [] }, version: row?.etag ?? null };
+}
+
 function GroupForm({ collection, row, close }: FormProps) {
-  const [book, before] = [bookOf(collection), row?.members ?? []];
+  const { base, values, update, ...edited } = useEdited(storedOf(row), { label: '', members: [] as readonly string[] });
+  const [book, before, { label, members }] = [bookOf(collection), base.value?.members ?? [], values];
   const [name] = useState(row?.name ?? `${crypto.randomUUID()}.vcf`);
-  const [label, setLabel] = useState(row?.label ?? '');
-  const [members, setMembers] = useState(before);
   const save = async (): Promise<void> => {
-    // Only the differences are sent, so they also apply to another device's version.
-    const [add, remove] = [
-      members.filter((uri) => !before.includes(uri)),
-      before.filter((uri) => !members.includes(uri)),
-    ];
-    const etag = book.rows.find((each) => each.name === name)?.etag ?? row?.etag ?? null;
-    const place = { collection: bookRef(collection), name, etag, key: crypto.randomUUID() };
-    try {
-      await callAction('save-contact-group', { ...place, label, add, remove });
-    } catch (error) {
-      if (!isJmapError(error, 'PreconditionFailed')) throw error;
-      throw new JmapError({ type: 'conflict', description: t.changedElsewhere }, 200, true);
-    } finally {
-      await book.sync();
-    }
+    // Only the differences are sent, because the row of a very large group lacks some members.
+    const add = members.filter((uri) => !before.includes(uri));
+    const remove = before.filter((uri) => !members.includes(uri));
+    const request = { collection: bookRef(collection), name, label, add, remove };
+    await edited.save({
+      async read() {
+        await book.sync();
+        if (book.error !== undefined) throw book.error;
+        return storedOf(book.rows.find((each) => each.name === name));
+      },
+      write: (_own, { version: etag }) =>
+        callAction('save-contact-group', { ...request, etag, key: crypto.randomUUID() }),
+    });
+    await book.sync();
     close(name);
   };
   return (
@@ -69,10 +71,10 @@ function GroupForm({ collection, row, close }: FormProps) {
           pattern=".*\S.*"
           maxLength={256}
           value={label}
-          onInput={(event) => setLabel(event.currentTarget.value)}
+          onInput={(event) => update({ label: event.currentTarget.value })}
         />
       </label>
-      <MemberChoice {...{ collection, before, members }} onChange={setMembers} />
+      <MemberChoice {...{ collection, before, members }} onChange={(chosen) => update({ members: chosen })} />
     </DialogForm>
   );
 }

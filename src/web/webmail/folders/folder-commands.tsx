@@ -1,16 +1,15 @@
 /** Creates, renames, moves, empties and deletes folders. */
-import { useState } from 'preact/hooks';
-import { BusyButton } from '../../parts/focus.tsx';
-import { Fault } from '../../parts/layout.tsx';
-import { t as common, errorTexts } from '../../parts/texts/common.ts';
+import type { Store } from '../../parts/saving.ts';
+import { errorTexts } from '../../parts/texts/common.ts';
 import { actionLabels, t } from '../../parts/texts/mail.ts';
-import { TextField } from '../../self-service/forms.tsx';
+import { TextField, useEdited } from '../../self-service/forms.tsx';
 import { Actions } from '../actions/run.ts';
 import { canBecomeParent, type FolderNode, folderTree } from '../client/folder-tree.ts';
 import type { MailCache } from '../client/mail-cache.ts';
-import { checkSet, errorText } from '../client/responses.ts';
-import type { Mailbox, SetResponse } from '../client/types.ts';
+import { checkSet, JmapError } from '../client/responses.ts';
+import type { GetResponse, Mailbox, SetResponse } from '../client/types.ts';
 import type { Command } from '../ui/controls.tsx';
+import { DialogForm } from '../ui/dialog-form.tsx';
 import { confirmAction, openDialog } from '../ui/dialogs.tsx';
 import { pickFolder } from '../ui/folder-picker.tsx';
 import { navigate, parseRoute } from '../ui/routes.ts';
@@ -21,8 +20,22 @@ async function setMailbox(cache: MailCache, args: object): Promise<void> {
 }
 
 export function createFolder(cache: MailCache, parentId: string | null): Promise<unknown> {
-  const create = (name: string) => setMailbox(cache, { create: { folder: { name, parentId, isSubscribed: true } } });
-  return askName(parentId === null ? t.newFolder : t.newSubfolder, '', create);
+  const stored = { value: undefined, version: undefined };
+  const write = ({ name }: Named) =>
+    setMailbox(cache, { create: { folder: { name: cleanName(name), parentId, isSubscribed: true } } });
+  return askName(parentId === null ? t.newFolder : t.newSubfolder, stored, { read: async () => stored, write });
+}
+
+function renameFolder(cache: MailCache, mailbox: Mailbox): Promise<unknown> {
+  const { id, name } = cache.mailbox(mailbox.id) ?? mailbox;
+  const read = async (): Promise<StoredName> => {
+    const { list, state } = await cache.call<GetResponse<Mailbox>>('Mailbox/get', { ids: [id], properties: ['name'] });
+    if (list[0] === undefined) throw new JmapError({ type: 'notFound' });
+    return { value: { name: list[0].name }, version: state };
+  };
+  const write = (own: Named, { version: ifInState }: StoredName) =>
+    setMailbox(cache, { ifInState, update: { [id]: { name: cleanName(own.name) } } });
+  return askName(t.rename, { value: { name }, version: cache.mailboxState }, { read, write });
 }
 
 export function moveFolder(cache: MailCache, { id }: Mailbox, parentId: string | null): Promise<void> {
@@ -44,7 +57,7 @@ export function folderCommands(cache: MailCache, node: FolderNode): (Command | f
     onClick: () => void work().catch(showError),
   });
   const markRead = async () => actions.run('read', await actions.collect({ inMailbox: id, notKeyword: '$seen' }));
-  const rename = () => askName(t.rename, mailbox.name, (name) => setMailbox(cache, { update: { [id]: { name } } }));
+  const rename = () => renameFolder(cache, mailbox);
   const empty = () => actions.empty(mailbox);
   return [
     myRights.maySetSeen && mailbox.unreadEmails > 0 && command('mailOpen', t.markAllRead, markRead),
@@ -70,35 +83,28 @@ async function deleteFolder(cache: MailCache, { mailbox, hasChildren }: FolderNo
   if (parseRoute(location.hash)?.folder === id) navigate({}, 'replaceState');
 }
 
-type SaveName = (name: string) => Promise<void>;
+type Named = Pick<Mailbox, 'name'>;
 
-function askName(title: string, initial: string, save: SaveName): Promise<unknown> {
-  return openDialog(title, (close) => <NameForm initial={initial} save={save} close={() => close()} />);
+interface StoredName {
+  readonly value: Named | undefined;
+  readonly version: string | undefined;
 }
 
-function NameForm({ initial, save, close }: { initial: string; save: SaveName; close: () => void }) {
-  const [name, setName] = useState(initial);
-  const [{ isBusy, fault }, setStatus] = useState({ isBusy: false, fault: '' });
-  const submit = (event: Event): void => {
-    event.preventDefault();
-    if (name.includes('/')) return setStatus({ isBusy: false, fault: t.slashInName });
-    setStatus({ isBusy: true, fault: '' });
-    save(name.trim().normalize()).then(close, (error: unknown) =>
-      setStatus({ isBusy: false, fault: errorText(error) }),
-    );
-  };
+function cleanName(typed: string): string {
+  if (typed.includes('/')) throw new JmapError({ type: 'invalidProperties', description: t.slashInName }, 200, true);
+  return typed.trim().normalize();
+}
+
+function askName(title: string, stored: StoredName, store: Store<Named, StoredName>): Promise<unknown> {
+  return openDialog(title, (close) => <NameForm stored={stored} store={store} close={() => close()} />);
+}
+
+function NameForm(props: { stored: StoredName; store: Store<Named, StoredName>; close: () => void }) {
+  const { stored, store, close } = props;
+  const { field, save } = useEdited(stored, { name: '' });
   return (
-    <form onSubmit={submit}>
-      <TextField label={t.name} required autoComplete="off" value={name} onChange={setName} />
-      <Fault text={fault} />
-      <div class="actions">
-        <button type="button" onClick={close}>
-          {common.cancel}
-        </button>
-        <BusyButton type="submit" isBusy={isBusy}>
-          {t.save}
-        </BusyButton>
-      </div>
-    </form>
+    <DialogForm verb={t.save} onSubmit={() => save(store).then(close)} onCancel={close}>
+      <TextField label={t.name} required autoComplete="off" {...field('name')} />
+    </DialogForm>
   );
 }

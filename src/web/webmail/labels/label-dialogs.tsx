@@ -3,12 +3,12 @@ import { useState } from 'preact/hooks';
 import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/list.ts';
 import { actionLabels, t as mail } from '../../parts/texts/mail.ts';
-import { TextField } from '../../self-service/forms.tsx';
+import { TextField, useEdited } from '../../self-service/forms.tsx';
 import { Actions } from '../actions/run.ts';
 import { cacheOf } from '../client/accounts.ts';
 import { ownAccountId } from '../client/jmap.ts';
 import { JmapError } from '../client/responses.ts';
-import { Swatches } from '../collections/collection-commands.tsx';
+import { colourName, Swatches } from '../collections/collection-commands.tsx';
 import { COLOURS } from '../collections/collections.ts';
 import { limits } from '../limits.ts';
 import { moveFocus } from '../ui/controls.tsx';
@@ -16,36 +16,39 @@ import { DialogForm } from '../ui/dialog-form.tsx';
 import { confirmAction, openDialog } from '../ui/dialogs.tsx';
 import { navigate, parseRoute } from '../ui/routes.ts';
 import { keywordFor } from './keywords.ts';
-import { forgetLabel, type Label, labels, saveLabel } from './labels.ts';
+import { forgetLabel, type Label, labels, reloadLabels, saveLabel } from './labels.ts';
 
 /** Without a label it creates one. Resolves with undefined if the user cancels. */
 export function editLabel(label?: Label): Promise<Label | undefined> {
   return openDialog<Label>(label ? t.editLabel : t.newLabel, (close) => <LabelForm label={label} close={close} />);
 }
 
+function storedOf(keyword: string | undefined) {
+  const label = labels.value.find((each) => each.keyword === keyword);
+  return { value: label && { name: label.name, colour: label.colour }, version: label?.version ?? null, keyword };
+}
+
 function LabelForm({ label, close }: { label: Label | undefined; close: (saved?: Label) => void }) {
-  const [typed, setTyped] = useState(label?.name ?? '');
-  const [colour, setColour] = useState(label?.colour ?? COLOURS[labels.value.length % COLOURS.length]!);
+  const [first] = useState(storedOf(label?.keyword));
+  const blank = { name: label?.name ?? '', colour: COLOURS[labels.value.length % COLOURS.length]! };
+  const { base, values, field, ...edited } = useEdited(first, blank);
   const save = async (): Promise<void> => {
-    const [name, others] = [typed.trim(), labels.value.filter(({ keyword }) => keyword !== label?.keyword)];
+    const [name, others] = [values.name.trim(), labels.value.filter(({ keyword }) => keyword !== base.keyword)];
     if (others.some((other) => other.name.toLowerCase() === name.toLowerCase()))
       throw new JmapError({ type: 'alreadyExists', description: t.labelExists }, 200, true);
     const taken = others.map(({ keyword }) => keyword);
-    const saved = { keyword: label?.keyword ?? keywordFor(name, taken), name, colour };
-    await saveLabel(saved);
+    const saved = { keyword: base.keyword ?? keywordFor(name, taken), name, colour: values.colour };
+    await edited.save({
+      read: () => reloadLabels().then(() => storedOf(saved.keyword)),
+      write: (_own, { version }) => saveLabel({ ...saved, version }),
+      textsOf: ({ colour }) => ({ colour: colourName(colour) }),
+    });
     close(saved);
   };
   return (
     <DialogForm verb={mail.save} onSubmit={save} onCancel={() => close()}>
-      <TextField
-        label={mail.name}
-        required
-        autoComplete="off"
-        maxLength={limits.labelCharacters}
-        value={typed}
-        onChange={setTyped}
-      />
-      <Swatches value={colour} onChange={setColour} />
+      <TextField label={mail.name} required autoComplete="off" maxLength={limits.labelCharacters} {...field('name')} />
+      <Swatches {...field('colour')} />
     </DialogForm>
   );
 }

@@ -1,17 +1,17 @@
 /** The user's labels. The server stores their names and colours, and a message has a label as a keyword. */
 import { locale } from '../../parts/texts/catalogue.ts';
-import type { OutputOf } from '../../self-service/server.ts';
+import type { InputOf, OutputOf } from '../../self-service/server.ts';
 import { callAction } from '../client/actions.ts';
 import { useObserved, Value } from '../client/observable.ts';
 import { useRefresh } from '../ui/use-refresh.ts';
 
-export type Label = OutputOf<'labels'>[number];
+export type Label = Omit<OutputOf<'labels'>[number], 'version'>;
 
 /** In the order of their names. */
-export const labels = new Value<readonly Label[]>([]);
+export const labels = new Value<OutputOf<'labels'>>([]);
 let changes = 0;
 
-function show(all: readonly Label[]): void {
+function show(all: OutputOf<'labels'>): void {
   changes++;
   labels.set(all.toSorted((one, other) => one.name.localeCompare(other.name, locale)));
 }
@@ -26,7 +26,11 @@ export function useLabels(): readonly Label[] {
   return useObserved(labels).value;
 }
 
-export async function saveLabel(label: Label): Promise<void> {
+export async function reloadLabels(): Promise<void> {
+  show(await callAction('labels', {}));
+}
+
+export async function saveLabel(label: InputOf<'save-label'>): Promise<void> {
   show(await callAction('save-label', label));
 }
 

@@ -43,11 +43,14 @@ export function Banners() {
   const { untilMs } = rules.absence;
   // The settings are read again, because another device may have changed the texts or the addresses.
   const stopReplies = async () => {
-    const { domains: _, ...absence } = (await callAction('rules', {})).rules.absence;
-    await callAction('set-absence', { ...absence, isOn: false });
+    const { rules: now, version } = await callAction('rules', {});
+    const { domains: _, ...absence } = now.absence;
+    await callAction('set-absence', { ...absence, isOn: false, version });
   };
-  const stopForwarding = async () =>
-    callAction('set-forwarding', { ...(await callAction('rules', {})).rules.forwarding, isOn: false });
+  const stopForwarding = async () => {
+    const { rules: now, version } = await callAction('rules', {});
+    await callAction('set-forwarding', { ...now.forwarding, isOn: false, version });
+  };
   return (
     <section class="banners" aria-label={t.banners}>
       {suspended.length > 0 && <Banner icon="shield" href="#overview" text={t.accessSuspended} />}

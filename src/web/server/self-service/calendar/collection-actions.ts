@@ -18,12 +18,26 @@ export interface Collection extends CollectionRef {
   readonly ownerAddress: string;
   /** It changes whenever an object does. */
   readonly syncToken: string;
+  /** It changes with the name and the colour that the owner sees. */
+  readonly version: string;
 }
 
 const appearance = {
   displayName: v.optional(v.pipe(text(200), v.trim(), v.nonEmpty())),
   colour: v.optional(v.pipe(v.string(), v.regex(/^#[\da-f]{6}$/i))),
 };
+
+/** It has the values themselves, which the copy compares. */
+const versionOf = ({ displayName, colour }: ListedCollection['properties']): string =>
+  JSON.stringify({ displayName: displayName ?? null, colour: colour ?? null });
+const stored = v.nullable(v.string());
+const expectedSchema = v.pipe(v.string(), v.parseJson(), v.strictObject({ displayName: stored, colour: stored }));
+const version = v.optional(
+  v.pipe(
+    v.string(),
+    v.check((given) => v.safeParse(expectedSchema, given).success),
+  ),
+);
 
 export const collectionActions = {
   /** The user's own come first. `isComplete` is false if a storage group that may hold shared ones is offline. */
@@ -35,11 +49,7 @@ export const collectionActions = {
     ]);
     const subjects = shared.collections.map(({ owner, kind, name }) => ({ owner: owner.guid, kind, name }));
     const personal = await readPersonal(visit.dav, user, subjects);
-    const coloured = shared.collections.map((each, at) => ({
-      ...each,
-      properties: { ...each.properties, ...personal[at] },
-    }));
-    const all = [...home.collections, ...coloured];
+    const all = [...home.collections, ...shared.collections.map((each, at) => ({ ...each, personal: personal[at] }))];
     const collections = all.flatMap((each) => shown(each, user.guid, 'VEVENT'));
     const calendars = all.filter(({ kind, access }) => kind === 'calendar' && access !== 'freeBusy');
     const taskLists = calendars.flatMap((each) => (each.owner.type === 'room' ? [] : shown(each, user.guid, 'VTODO')));
@@ -53,10 +63,11 @@ export const collectionActions = {
       await visit.dav.call('changeCollection', request);
     });
   }),
-  'change-collection': action({ collection: collectionRef, ...appearance }, async (visit, { collection, ...given }) => {
-    const properties = given as Record<string, string>;
+  'change-collection': action({ collection: collectionRef, version, ...appearance }, async (visit, request) => {
+    const { collection, version: seen, ...given } = request;
+    const expected = seen === undefined ? undefined : v.parse(expectedSchema, seen);
     const target = targetOf(visit, collection);
-    await visit.dav.call('changeCollection', { ...target, properties });
+    await visit.dav.call('changeCollection', { ...target, properties: given as Record<string, string>, expected });
     // Clear the personal colour that the manager may have chosen in a client, because it would hide this one.
     if (target.owner !== target.user.guid && given.colour !== undefined)
       await changePersonal(visit.dav, target.user, collection, { colour: null, colourText: null });
@@ -71,11 +82,12 @@ export const collectionActions = {
 
 /** It omits a calendar that cannot hold `component`. */
 function shown(
-  { kind, name, owner, properties, access, syncToken, privateEvents = 'none' }: ListedCollection,
+  listed: ListedCollection & { readonly personal?: Readonly<Record<string, string>> | undefined },
   userGuid: string,
   component: string,
 ): Collection[] {
-  const { displayName = name, colour = '', components = component } = properties;
+  const { kind, name, owner, properties, personal, access, syncToken, privateEvents = 'none' } = listed;
+  const { displayName = name, colour = '', components = component } = { ...properties, ...personal };
   if (kind === 'scheduling' || (kind === 'calendar' && !components.includes(component))) return [];
   const owned = {
     owner: owner.guid,
@@ -83,6 +95,7 @@ function shown(
     isRoom: owner.type === 'room',
     privateEvents: owner.guid === userGuid ? ('see' as const) : privateEvents,
     ownerAddress: owner.address,
+    version: versionOf(properties),
   };
   // Apple's clients append an alpha value.
   const rgb = /^#[\da-f]{6}/i.exec(colour)?.[0].toLowerCase() ?? null;

@@ -199,9 +199,26 @@ test('label actions: labels: are each kept, renamed and deleted alone, per user 
   const [first, ...others] = await run(anna, labelActions['delete-label'], { keyword: 'k0' });
   assert.deepEqual(
     [first, others.length],
-    [{ keyword: 'k1', name: '"Büro"', colour: '#000000' }, labelLimits.labels - 2],
+    [{ keyword: 'k1', name: '"Büro"', colour: '#000000', version: first?.version }, labelLimits.labels - 2],
   );
   assert.deepEqual(await run(ben, labelActions.labels, {}), []);
+});
+
+test('label and collection actions: an outdated version: is refused', async (t) => {
+  const { anna, run, calendar } = await start(t);
+  const label = (name: string, version: string | null | undefined) =>
+    run(anna, labelActions['save-label'], { keyword: 'k', name, colour: '#000000', version });
+  const [created] = await label('First', null);
+  await label('Second', created?.version);
+  for (const version of [null, created?.version])
+    await assert.rejects(label('Third', version), { code: 'PreconditionFailed' });
+  const read = async () => (await run(anna, collectionActions.collections, {})).collections.find(isCalendar);
+  const isCalendar = ({ kind }: { kind: string }) => kind === 'calendar';
+  const request = { collection: calendar.collection, version: (await read())?.version };
+  const rename = (displayName: string) =>
+    run(anna, collectionActions['change-collection'], { ...request, displayName });
+  await Promise.all([rename('First'), assert.rejects(rename('Second'), { code: 'PreconditionFailed' })]);
+  assert.equal((await read())?.displayName, 'First');
 });
 
 test("event actions: an editor's reminder: is also the owner's on request, and each keeps hers in a split", async (t) => {

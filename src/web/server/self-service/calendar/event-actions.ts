@@ -22,6 +22,7 @@ export const eventActions = {
   'answer-event': action(requests.respond, async (visit, given) => (await writing()).answerEvent(visit, given)),
 
   tasks: action(requests.listTasks, async (visit, given) => (await tasks()).listTasks(visit, given)),
+  task: action(requests.readTask, async (visit, given) => (await tasks()).taskDetails(visit, given)),
   'save-task': action(requests.saveTask, async (visit, given) => (await tasks()).saveTask(visit, given)),
   'delete-task': action(requests.removeTask, async (visit, given) => (await tasks()).deleteTask(visit, given)),
 

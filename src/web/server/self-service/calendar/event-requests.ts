@@ -35,6 +35,7 @@ export const eventRequests = {
   },
   remove: { ...change, scope: v.picklist(['occurrence', 'following', 'series']) },
   listTasks: calendar,
+  readTask: event,
   saveTask: { ...change, version: v.nullable(change.version), changes: taskChanges },
   removeTask: change,
   respond: { ...occurrence, key: idempotencyKey, answer: v.picklist(['ACCEPTED', 'TENTATIVE', 'DECLINED']) },

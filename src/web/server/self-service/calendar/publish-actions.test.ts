@@ -28,6 +28,7 @@ test('publish actions: password confirmation and the policy: guard the URL, but 
   const made = await set();
   assert.deepEqual([await shown(), await set()], [made, made]);
   assert.ok(!JSON.stringify(logged).includes(made?.path?.slice(-52, -4) ?? ''));
+  await assert.rejects(set({ detail: 'freeBusy', version: null }), { code: 'PreconditionFailed' });
   settings.confirmsPassword = true;
   assert.deepEqual(await shown(), { detail: 'full', path: null });
   await assert.rejects(set({ renews: true }), { code: 'PasswordRefused' });

@@ -13,6 +13,8 @@ export interface ShownPublication {
   readonly path: string | null;
 }
 
+/** What the form has seen published: its detail, or null for nothing. */
+const version = v.nullish(publishedDetail);
 const source = 'self-service';
 
 export const publishActions = {
@@ -30,7 +32,7 @@ export const publishActions = {
     return { isAllowed, confirmsPassword, published };
   }),
   publish: action(
-    { collection, detail: publishedDetail, renews: v.boolean(), password: v.optional(text(4_096)) },
+    { collection, detail: publishedDetail, renews: v.boolean(), version, password: v.optional(text(4_096)) },
     async (visit, { detail, renews, ...given }): Promise<ShownPublication | null> => {
       const target = targetOf(visit, given.collection);
       if (!visit.accountPolicy().allowsPublishing)
@@ -39,6 +41,13 @@ export const publishActions = {
           'Cannot publish the calendar: your organisation does not allow it. Ask an administrator.',
         );
       if (visit.settings().confirmsPassword) await visit.logins.confirm(visit, given.password, visit.place);
+      const current = (await visit.dav.call('publication', target))?.detail ?? null;
+      // A form that only asks for the link must not widen or restart a publication that was limited or ended elsewhere.
+      if (given.version !== undefined && current !== given.version && current !== detail)
+        throw new Problem(
+          'PreconditionFailed',
+          'Cannot publish the calendar: it was changed elsewhere. Check it again.',
+        );
       const change = { detail, renews, secret: visit.random.bytes(SECRET_BYTES).toString('hex') };
       const made = await visit.dav.call('publish', { ...target, change, source });
       visit.log('a calendar was published', { ...given.collection, detail, renews });

@@ -9,7 +9,7 @@ import type { Visit } from '../action.ts';
 import { targetOf } from './dav-user.ts';
 import type { EventRequest } from './event-requests.ts';
 import { calendarActionLimits as limits } from './limits.ts';
-import { eventGone, versionOf } from './read-events.ts';
+import { eventGone, findEvent, versionOf } from './read-events.ts';
 import { rewrite } from './write-events.ts';
 
 const TASKS = { component: 'VTODO', blank: blankTask };
@@ -43,6 +43,11 @@ export async function listTasks(visit: Visit, { collection, zone }: EventRequest
     tasks: [...open.slice(0, limits.openTasks), ...done.slice(0, limits.doneTasks)],
     isComplete: all.length <= limits.objects && open.length <= limits.openTasks,
   };
+}
+
+export async function taskDetails(visit: Visit, { collection, name, zone }: EventRequest<'readTask'>) {
+  const stored = await findEvent(visit.dav, targetOf(visit, collection), name, TASKS.component);
+  return describe(stored ?? eventGone(), knownZone(zone));
 }
 
 export async function saveTask(visit: Visit, request: EventRequest<'saveTask'>): Promise<{ readonly version: string }> {

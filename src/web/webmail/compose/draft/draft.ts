@@ -21,6 +21,8 @@ export interface Identity {
   readonly delegation?: { readonly accountId: string; readonly isOnBehalf: boolean } | null;
   /** The user's own address, if she writes on the other's behalf. */
   readonly senderAddress?: string | undefined;
+  /** The state of the account's identities when this one was read. */
+  readonly state?: string;
 }
 
 /** From and Sender, for Email/set. The hub would add Sender too, but only to the message that leaves. */
