@@ -50,6 +50,10 @@ export const neededLevel = {
   // The request that delivers an [alert](docs/operations/monitoring.md#the-postmaster) into a mailbox. Below: alerts
   // for a mailbox wait while a copy of the last release is active.
   inboxAlerts: 10,
+  // The folder from which mail was moved to Trash, and the request that searches
+  // [deleted items](docs/guide/mailboxes.md#recover-deleted-messages). Below: such mail is restored to the inbox, and a
+  // copy of the last release refuses the search.
+  trashOrigins: 10,
   // Phones, titles and photos in the [global address list](docs/guide/staff-directory.md). Below: `Set-User` and
   // `Set-UserPhoto` are refused, and the fields of a CSV file or of LDAP are not stored.
   profiles: 10,

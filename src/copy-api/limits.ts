@@ -105,6 +105,7 @@ export const directoryLimits = {
   maxDisplayNameCharacters: 1_000,
   /** Deleted items that one request lists or restores. */
   maxItemsPerRequest: 10_000,
+  deletedItemsPerPage: 1_000,
   maxStorageGroupCharacters: 128,
   maxFolderNameCharacters: 1_000,
   /** The messages of a mailbox that one request lists, and that one request imports. */

@@ -67,7 +67,7 @@ export class Applier {
     this.#database = database;
     this.#packs = packs;
     this.#signIn = queries.signIn;
-    const retained = new RetainedWriter(database);
+    const retained = new RetainedWriter(database, queries.origins);
     const incoming = new IncomingMessages(database, packs);
     const messages = new MessageWriter(database, packs, queries, { incoming, retained });
     const folders = new FolderWriter(database);
@@ -96,6 +96,7 @@ export class Applier {
       TimePassed: (fact, lsn) => retained.timePassed(fact, lsn),
       ThreadKeysSet: (fact) => queries.threads.set(fact),
       PurgesSet: (fact) => queries.purges.set(fact),
+      OriginsSet: (fact) => queries.origins.set(fact),
       MessagesAged: (fact, lsn) => queries.ages.aged(fact, lsn),
       MailboxErased: (fact, lsn) => {
         queries.former.erased(fact, lsn);

@@ -10,6 +10,7 @@ import { knownResponse, planCommandRecord, refuseDone } from './idempotency/comm
 import { MAX_RIGHTS } from './limits.ts';
 import type { Folder, IdempotencyKey, SpecialUse } from './mail-types.ts';
 import { copyOrMove } from './messages/copy-messages.ts';
+import { planFolderOrigins } from './messages/origins.ts';
 import type { PlanContext } from './plan-context.ts';
 import { planFirstRemoval } from './retention/plan-retention.ts';
 import { inheritedRights } from './sharing/folder-rights.ts';
@@ -103,6 +104,7 @@ function begin(port: ChangePort, state: PlanContext, { mailboxId, from, to, once
   const { facts, lastUid } = planRename(state, mailboxId, from, to);
   const pairs = lastUid === undefined ? [] : [{ source: 1, target: 1, count: lastUid }];
   port.record([
+    ...facts.flatMap((fact) => planFolderOrigins(state.queries, fact)),
     ...facts.slice(0, -1),
     ...planCommandRecord(state, once, { uidValidity: 0, pairs }),
     ...facts.slice(-1),

@@ -107,6 +107,7 @@ test('facts: numbers of kinds: never change', () => {
     ['ThreadKeysSet', 228],
     ['OutlineSaved', 227],
     ['MessagesSaved', 105],
+    ['OriginsSet', 211],
     ['FolderRestarted', 181],
     ['FolderImported', 182],
     ['MessagesImported', 183],

@@ -79,6 +79,7 @@ export class LastChanges {
       case 'UploadRemoved':
       case 'CallResultsChanged':
       case 'SendingRowsSet':
+      case 'OriginsSet':
         return [fact.mailboxId];
       case 'AnnotationsSet':
         return [fact.folderId === WHOLE_MAILBOX ? undefined : fact.mailboxId];

@@ -17,6 +17,12 @@ export const CHANGE_SLICE_MESSAGES = 500;
 /** Deleted items that one record restores. Each needs a separate lookup. */
 export const RESTORE_SLICE_MESSAGES = 100;
 
+/** How many of a folder's newest messages are compared with a deleted item, so that it is not restored twice. */
+export const COMPARED_ON_RESTORE_MESSAGES = 20_000;
+
+/** The runs of a folder in Trash whose origins move with their mailbox. The mail of older runs loses its origin. */
+export const MAX_MOVED_ORIGINS = 10_000;
+
 /** Index entries that Search-Mailbox reads in one step, to find the folders with deleted items. */
 export const DISCOVERY_INDEX_ROWS = 2_000;
 

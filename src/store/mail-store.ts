@@ -44,7 +44,7 @@ import type {
   ReturnedMessage,
   SpecialUse,
 } from './mail-types.ts';
-import type { DeletedItem, MailboxSettings, RestoreOptions } from './mailbox-state.ts';
+import type { DeletedItem, ItemPosition, MailboxSettings, RestoreOptions } from './mailbox-state.ts';
 import type { MeetingChecks } from './meeting-checks/meeting-checks.ts';
 import type { Filing, FlagRights, MessageEdit } from './messages/edit-messages.ts';
 import type { MessageIdentities } from './messages/message-identities.ts';
@@ -205,10 +205,12 @@ export interface MailStore {
 export interface DeletedItems {
   readonly objects: Pick<DeletedObjects, 'kindOf' | 'pathOf'>;
   /** Newest removal first. Excludes the items of the scheduling inbox, which clients empty all the time. */
-  list(mailboxId: number, limit: number, isOwner?: boolean): readonly DeletedItem[];
+  list(mailboxId: number, limit: number, isOwner?: boolean, after?: ItemPosition): readonly DeletedItem[];
+  /** The present name of the folder to which a message returns: where it was before it came into Trash. */
+  homeOf(mailboxId: number, item: DeletedItem): string;
   /**
-   * Restores items with new UIDs into `folderName` or, if it is null, into their original folders, which are recreated
-   * if necessary. Skips missing items and returns the number restored. Problem('MailboxFull' | 'FolderNameInvalid')
+   * Restores items with new UIDs into `folderName` or, if it is null, each into its `homeOf`, which is recreated if
+   * necessary. Skips missing items and returns the number restored. Problem('MailboxFull' | 'FolderNameInvalid')
    * An event or contact always returns to its collection: in a mail folder, a delegate could read a private one.
    */
   restore(

@@ -1,6 +1,7 @@
 /** The prepared, checked statements for deleted items, limits, rights and annotations. queries.ts has the others. */
 
 import { HIDDEN_FOLDER, UNCOUNTED_FOLDERS } from '../mail/collection-names.ts';
+import { FLAG_DELETED } from '../mail/flags.ts';
 import { MAX_UID } from '../mail/limits.ts';
 import { INBOX } from '../mail/mailbox-name.ts';
 import { UNLIMITED } from '../settings/setting.ts';
@@ -8,12 +9,13 @@ import type { Database, Prepared } from './database/database.ts';
 import { type Dates, type Period, parsePeriods } from './database/passed-time.ts';
 import { type CheckedRows, type Row, wholeRow } from './database/row-sum.ts';
 import { PERIODS_ROW } from './database/schema.ts';
-import { DELETED_ITEM_RETENTION_MS } from './limits.ts';
+import { COMPARED_ON_RESTORE_MESSAGES, DELETED_ITEM_RETENTION_MS } from './limits.ts';
 import {
   type Annotation,
   type AnnotationPlace,
   type DeletedItem,
   HIDDEN_ITEM,
+  type ItemPosition,
   type MailboxLimits,
   type MailboxQuota,
 } from './mailbox-state.ts';
@@ -43,7 +45,10 @@ const SQL = {
   limits: `SELECT ${wholeRow('mailbox_limit')} FROM mailbox_limit WHERE mailbox = ?`,
   deletedItems: `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?`,
   recoverable: `${DATED} >= ?2 AND NOT flags & ?3 AND folder_name NOT GLOB '/Scheduling/*'
+        AND (removed_ms, folder, uid) < (?5, ?6, ?7)
         ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?4`,
+  heldBodies: `SELECT body FROM (SELECT body, flags FROM message WHERE folder = ? ORDER BY uid DESC LIMIT +?)
+        WHERE NOT flags & ${FLAG_DELETED} AND body IN (SELECT value FROM json_each(?))`,
   dated: `${DATED} >= ?2 AND removed_ms < ?3 LIMIT 1`,
   lastItem: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? ORDER BY uid DESC LIMIT 1`,
   deletedItem: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid = ? AND mailbox = ?`,
@@ -103,9 +108,18 @@ export class MailboxStateQueries {
   }
 
   /** `shownFromMs`: leaves out the hidden items, and those that were removed before that date. */
-  recoverableItems(mailboxId: number, limit: number, shownFromMs?: number): DeletedItem[] {
+  recoverableItems(mailboxId: number, limit: number, shownFromMs?: number, after?: ItemPosition): DeletedItem[] {
+    const position = [after?.removedMs ?? Number.MAX_SAFE_INTEGER, after?.folderId ?? 0, after?.uid ?? 0];
     const filter = shownFromMs === undefined ? [Number.MIN_SAFE_INTEGER, 0] : [shownFromMs, HIDDEN_ITEM];
-    return this.#rows.all('retained', this.#sql.recoverable, mailboxId, ...filter, limit).map(deletedItemOf);
+    return this.#rows
+      .all('retained', this.#sql.recoverable, mailboxId, ...filter, limit, ...position)
+      .map(deletedItemOf);
+  }
+
+  /** Those of `bodyIds` that the newest messages of a folder have. One that is marked as deleted does not count. */
+  bodiesIn(folderId: number, bodyIds: readonly number[]): Set<number> {
+    const rows = this.#sql.heldBodies.all(folderId, COMPARED_ON_RESTORE_MESSAGES, JSON.stringify(bodyIds));
+    return new Set((rows as unknown as readonly [number][]).flat());
   }
 
   /** Whether an item was removed from `fromMs` on, and before `beforeMs`. */

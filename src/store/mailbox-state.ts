@@ -52,8 +52,14 @@ export interface DeletedItem {
 /** `collection`: a whole calendar or address book. `internal`: a message that only the server needed. */
 export type ItemKind = 'mail' | 'object' | 'collection' | 'internal';
 
-/** The events and contacts that stay deleted items (collections/old-objects.ts), and the hidden mail that returns. */
-export type RestoreCounts = Record<'exists' | 'collides' | 'hidden', number>;
+/** A place in the list of deleted items, which begins with the newest removal. */
+export type ItemPosition = Pick<DeletedItem, 'removedMs' | 'folderId' | 'uid'>;
+
+/**
+ * The events and contacts that stay deleted items (collections/old-objects.ts), the hidden mail that returns, and the
+ * messages that their folder has already.
+ */
+export type RestoreCounts = Record<'exists' | 'collides' | 'hidden' | 'duplicates', number>;
 
 export interface RestoreOptions {
   /** The mailbox's user asks, so hidden items count as missing. */

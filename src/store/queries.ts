@@ -25,6 +25,7 @@ import { ImportedRows } from './imported/imported-rows.ts';
 import type { Folder, Mailbox, MessageRow } from './mail-types.ts';
 import { SettingRows } from './mailbox-settings/setting-rows.ts';
 import { IdentityTable } from './messages/identity-table.ts';
+import { OriginRows } from './messages/origin-rows.ts';
 import { SaveDates } from './messages/save-dates.ts';
 import { UndoRows } from './outbox/undo-rows.ts';
 import { AccessRows } from './recipients/accounts/access-rows.ts';
@@ -112,6 +113,7 @@ export class Queries {
   readonly saveDates: SaveDates;
   readonly temporary: TemporaryRows;
   readonly ages: MessageAges;
+  readonly origins: OriginRows;
   readonly undos: UndoRows;
   readonly purges: PurgeRows;
   readonly former: FormerMailboxes;
@@ -142,6 +144,7 @@ export class Queries {
     this.saveDates = new SaveDates(database);
     this.temporary = new TemporaryRows(database);
     this.ages = new MessageAges(database);
+    this.origins = new OriginRows(database);
     this.undos = new UndoRows(database);
     this.purges = new PurgeRows(database);
     this.former = new FormerMailboxes(database);

@@ -99,7 +99,7 @@ test('age limits: old mail goes to Trash: it gets the full time, which a flag or
   assert.deepEqual(counts(ANNA), [0, 0, 0, 2]);
   await run('Restore-RecoverableItems', ANNA);
   await serve(1, 1);
-  assert.deepEqual(counts(ANNA), [0, 1, 1, 0]);
+  assert.deepEqual(counts(ANNA), [1, 0, 1, 0], 'the message from Trash is in the inbox again');
 });
 
 for (const [situation, years] of Object.entries({

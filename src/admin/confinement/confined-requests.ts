@@ -328,6 +328,7 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ownAddressOnly(recipients.limitSenders),
   ownAddressOnly(mailMethods.credential),
   ownAddressOnly(messageMethods.deletedItems),
+  ownAddressOnly(messageMethods.deletedItemPage),
   ownAddressOnly(messageMethods.restoreItems),
   ownAddressOnly(accessMethods.setShared),
   ownAddressOnly(accessMethods.setDelegate),

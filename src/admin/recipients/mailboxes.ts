@@ -55,17 +55,6 @@ export async function defaultLimits(context: AdminContext, group: StorageGroup) 
   return await context.askActiveCopy(group.name, recipientMethods.limits, { address: null });
 }
 
-export type ListedItem = ResponseOf<typeof messageMethods.deletedItems>[number];
-
-export async function listDeletedItems(
-  context: AdminContext,
-  { group, mailbox }: FoundMailbox,
-  limit: number,
-): Promise<readonly ListedItem[]> {
-  const request = { address: mailbox.address, limit };
-  return await context.askActiveCopy(group.name, messageMethods.deletedItems, request);
-}
-
 /** With `items` null, restores all deleted items. */
 export async function restoreDeletedItems(
   context: AdminContext,

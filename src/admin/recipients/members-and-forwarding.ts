@@ -93,7 +93,7 @@ export async function refuseWithoutWay(context: AdminContext, outside: readonly 
   if (closed === undefined) return;
   throw new Problem(
     'NoWayOut',
-    `Cannot forward mail to ${closed}: no send connector covers its domain. Run New-SendConnector first.`,
+    `Cannot reach ${closed}: no send connector covers its domain. Check its spelling, or run New-SendConnector first.`,
   );
 }
 

@@ -81,6 +81,7 @@ export const PINNED_METHODS: readonly Method[] = [
   signInMethods.resetFactor,
   signInMethods.resetLink,
   messageMethods.deletedItems,
+  messageMethods.deletedItemPage,
   messageMethods.restoreItems,
   ruleMethods.scripts,
   ruleMethods.setScript,

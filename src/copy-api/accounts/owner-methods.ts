@@ -53,5 +53,6 @@ export const ownerMethods = {
   senderLists: ruleMethods.senderLists,
   editSenderLists: ruleMethods.editSenderLists,
   deletedItems: messageMethods.deletedItems,
+  deletedItemPage: messageMethods.deletedItemPage,
   restoreItems: messageMethods.restoreItems,
 };

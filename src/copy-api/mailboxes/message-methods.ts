@@ -1,6 +1,7 @@
 /** Requests about the messages of a mailbox: deleted items, restores, imports and exports. */
 
 import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
 import { BYTES, defineMethod } from '../../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../../base/wire/schemas.ts';
 import { COLLECTION_KINDS } from '../../mail/collection-names.ts';
@@ -14,25 +15,37 @@ const folderName = text(limits.maxFolderNameCharacters);
 const merging = { ...byCommands, timeoutMs: byNodes.timeoutMs };
 const message = { folderId: count, folderName: v.string(), uid: count, sizeBytes: count, internalDateMs: v.number() };
 
+export const itemPosition = v.strictObject({ removedMs: count, folderId: count, uid: count });
+
+/** The `folderName` of a message is the folder to which it returns. */
+const deletedItem = v.object({
+  ...message,
+  removedMs: v.number(),
+  /** Only administrators see it. */
+  isHidden: v.optional(v.boolean()),
+  subject: v.nullable(v.string()),
+  /** The decoded subject and sender. */
+  shown: v.object({ subject: v.string(), from: v.string() }),
+  /** The address in From. */
+  sender: v.optional(v.string()),
+  /** The special use, or null, of each folder in the path `folderName`. */
+  folderUses: v.optional(v.array(v.nullable(v.string()))),
+  /** For an event or contact, or a whole collection. `folderName` is then a path such as `\Calendar\Projects`. */
+  kind: v.optional(v.picklist(['object', 'collection'])),
+});
+
 export const messageMethods = {
   deletedItems: defineMethod('deleted-items', {
     ...byCommands,
     request: v.strictObject({ address, limit: v.pipe(count, v.maxValue(limits.maxItemsPerRequest)) }),
-    response: v.array(
-      v.object({
-        ...message,
-        removedMs: v.number(),
-        /** Only administrators see it. */
-        isHidden: v.optional(v.boolean()),
-        subject: v.nullable(v.string()),
-        /** The decoded subject and sender. */
-        shown: v.object({ subject: v.string(), from: v.string() }),
-        /** The special use, or null, of each folder in the path `folderName`. */
-        folderUses: v.optional(v.array(v.nullable(v.string()))),
-        /** For an event or contact, or a whole collection. `folderName` is then a path such as `\Calendar\Projects`. */
-        kind: v.optional(v.picklist(['object', 'collection'])),
-      }),
-    ),
+    response: v.array(deletedItem),
+  }),
+  /** A page of the same list. `next` is the `after` of the following page, which may be empty. */
+  deletedItemPage: defineMethod('deleted-item-page', {
+    ...byCommands,
+    level: neededLevel.trashOrigins,
+    request: v.strictObject({ address, after: v.nullable(itemPosition) }),
+    response: v.object({ items: v.array(deletedItem), next: v.nullable(itemPosition) }),
   }),
   /** Without items, it restores all, up to the limit. Without a folder name, they return to their original folders. */
   restoreItems: defineMethod('restore-items', {
@@ -48,6 +61,8 @@ export const messageMethods = {
       skipped: v.optional(v.object({ exists: count, collides: count })),
       /** The restored messages that only administrators had seen. */
       hidden: v.optional(count),
+      /** The messages that their folder had already. */
+      duplicates: v.optional(count),
     }),
   }),
 

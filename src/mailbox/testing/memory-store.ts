@@ -44,6 +44,7 @@ export class MemoryStore implements CopyStore {
   readonly deletedItems: DeletedItems = {
     objects: { kindOf: () => 'mail', pathOf: ({ folderName }) => folderName },
     list: () => [],
+    homeOf: (_mailboxId, { folderName }) => folderName,
     restore: async () => 0,
     timePassed: async () => undefined,
     servedMs: () => 0,

@@ -5,9 +5,11 @@ import { count, matching } from '../../base/wire/schemas.ts';
 import { purgeSchema } from '../discovery/purge-rows.ts';
 import type { Fact } from '../facts.ts';
 import { isOf } from '../imported/imported-rows.ts';
+import { MAX_MOVED_ORIGINS } from '../limits.ts';
 import type { Mailbox } from '../mail-types.ts';
 import { ANYONE, SHARED, WHOLE_MAILBOX } from '../mailbox-state.ts';
 import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
+import { homeOf } from '../messages/origins.ts';
 import { sendersAnnotation } from '../recipients/recipient-annotations.ts';
 import { everyonesRights, grantsOn, planRevocations } from '../sharing/folder-rights.ts';
 import {
@@ -108,6 +110,31 @@ export const deletedItems: DataKind = {
   name: 'deleted items',
   tables: { retained: { with: 'message' } },
   move: 'streamed',
+  ...ONLY_MOVED,
+};
+
+/** Folders get other ids in their new storage group, so an origin travels as the name that it has now. */
+export const trashOrigins: DataKind = {
+  name: 'origins of the mail in Trash',
+  tables: { trash_origin: BY_MAILBOX },
+  move: {
+    folder: part({
+      fields: { origins: v.optional(v.array(v.strictObject({ first: count, last: count, name: text }))) },
+      isSentLast: true,
+      read: ({ queries }, { id, mailboxId }: FolderPlace) => {
+        const origins = queries.origins
+          .of(id)
+          .slice(-MAX_MOVED_ORIGINS)
+          .map((origin) => ({ first: origin.first, last: origin.last, name: homeOf(queries, mailboxId, origin) }));
+        return origins.length === 0 ? {} : { origins };
+      },
+      plan: ({ queries }, { id: folderId, mailboxId }, { origins: moved = [] }) => {
+        if (moved.length === 0 || !queries.origins.isAvailable) return [];
+        const origins = moved.map((each) => ({ ...each, folderId: 0 }));
+        return [{ type: 'OriginsSet', mailboxId, folders: [{ folderId, origins }] }];
+      },
+    }),
+  },
   ...ONLY_MOVED,
 };
 

@@ -105,6 +105,7 @@ const NOT_FILLED: readonly Table[] = [
   'recipient',
   'message_identity',
   'age_mark',
+  'trash_origin',
   'thread_key',
 ];
 /** Columns and tables whose values hold within one storage group. */

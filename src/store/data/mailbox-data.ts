@@ -41,6 +41,7 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   threadLinks,
   mailData.messageAges,
   mailData.deletedItems,
+  mailData.trashOrigins,
   mailData.purges,
   mailData.deliveryIds,
   mailData.subscriptions,

@@ -84,6 +84,7 @@ export const MIGRATED_TABLES = {
   purge: table('mailbox purged_ms', 'value'),
   profile: table('mailbox', 'value'),
   photo_chunk: table('mailbox start', 'bytes'),
+  trash_origin: table('mailbox folder last_uid', 'first_uid origin name'),
 } as const satisfies Record<string, TableShape>;
 
 export type MigratedTable = keyof typeof MIGRATED_TABLES;
@@ -389,6 +390,15 @@ CREATE TRIGGER collection_objects_gone AFTER DELETE ON folder
     sql: `
 ${created('profile', 'mailbox INTEGER, value TEXT NOT NULL')}
 ${created('photo_chunk', 'mailbox INTEGER, start INTEGER, bytes BLOB NOT NULL')}
+`,
+  },
+  {
+    version: 32,
+    level: neededLevel.trashOrigins,
+    tables: ['trash_origin'],
+    sql: `
+${created('trash_origin', 'mailbox INTEGER, folder INTEGER, last_uid INTEGER, first_uid INTEGER NOT NULL, origin INTEGER NOT NULL, name TEXT NOT NULL')}
+CREATE INDEX trash_origin_folder ON trash_origin (folder, last_uid);
 `,
   },
 ];

@@ -35,6 +35,7 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
   'OutlineSaved',
   'ThreadKeysSet',
   'MessagesAged',
+  'OriginsSet',
   'ObjectNamesKept',
   'ObjectsIndexed',
   'MessagesImported',

@@ -31,6 +31,7 @@ const SILENT_TYPES = [
   'OutlineSaved',
   'ThreadKeysSet',
   'MessagesAged',
+  'OriginsSet',
   'ObjectNamesKept',
   'ObjectsIndexed',
   'SentCounted',

@@ -236,6 +236,7 @@ export class MessageWriter {
       this.#sql.deleteTombstones.run(folderId, Number.MAX_SAFE_INTEGER);
       this.#sql.forgetUsage.run(folderId);
       expectRows(1, this.#sql.deleteFolder.run(folderId), 'the folder');
+      this.#queries.origins.removed(folderId, { first: 1, last: MAX_UID });
       return { type: 'deleted', folderId, lsn };
     });
   }
@@ -313,6 +314,7 @@ export class MessageWriter {
     if (run.uids.length === 0) throw impossible(`folder ${folderId} has no message ${range.first}..${range.last}`);
     this.#sql.deleteRun.run(folderId, range.first, range.last);
     this.#queries.saveDates.removed(folderId, range);
+    this.#queries.origins.removed(folderId, range);
     this.#queries.imported.removed(folderId, range);
     this.#queries.objects.removed(folderId, range);
     this.#sql.insertTombstone.run(folderId, lsn, range.first, range.last);

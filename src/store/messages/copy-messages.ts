@@ -8,6 +8,7 @@ import { knownResponse, planCommandRecord, uidsOf } from '../idempotency/command
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { CopyOptions, CopyResult, IdempotencyKey } from '../mail-types.ts';
 import type { PlanContext } from '../plan-context.ts';
+import { planOrigins } from './origins.ts';
 import { checkCopy, planCopiedFlags, planCopy, planHiddenRemoval } from './plan-messages.ts';
 import { planSaved } from './save-dates.ts';
 import { planSupersededByCopy } from './sent-copies.ts';
@@ -75,6 +76,7 @@ function copySlice(
     fact,
     ...(flags === undefined ? [] : [flags]),
     ...planSaved(state, folders.target, uids.length),
+    ...planOrigins(queries, { ...folders, uids }),
     ...planSupersededByCopy(state, source, target, uids),
     ...(isHeld ? [planHiddenRemoval(state, source, runsOf(uids))] : []),
   ]);

@@ -11,6 +11,7 @@ import type { CopyResult, FlagMask, Folder, MessageRow } from '../mail-types.ts'
 import type { PlanContext } from '../plan-context.ts';
 import { keywordColumn } from '../queries.ts';
 import { planFlags } from './change-flags.ts';
+import { planOrigins } from './origins.ts';
 import { planCopy, planHiddenRemoval, planRemoval } from './plan-messages.ts';
 import { checkQuota } from './quota.ts';
 import { planSaved } from './save-dates.ts';
@@ -104,6 +105,7 @@ function planFiling(state: PlanContext, edit: MessageEdit, { id }: Folder, right
     planCopy(state, type, { source, target, uids: sourceUids }),
     planFlags(id, [copies], { operation: 'replace', flags: 0, keywords: [], only }),
     ...planSaved(state, target, copies.length),
+    ...planOrigins(state.queries, { source, target, uids: sourceUids }),
   ].filter((fact) => fact !== undefined);
   const targetUids = copies.map(({ uid }) => uid);
   return { facts, sourceId: source.id, target, uidValidity: target.uidValidity, sourceUids, targetUids };

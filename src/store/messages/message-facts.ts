@@ -1,5 +1,6 @@
 /** The records about folders and their messages. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { IDENTITY_BYTES } from '../../mail/message/identity.ts';
 import {
   appendedFields,
@@ -9,6 +10,7 @@ import {
   sourceFields,
   specialUse,
   uid,
+  uidOrZero,
   uidPairs,
 } from '../database/fact-fields.ts';
 import { uidRanges } from '../database/uid-ranges.ts';
@@ -19,7 +21,9 @@ const pairFields = { sourceFolderId: id, targetFolderId: id, pairs: b.list(uidPa
 const identity: b.Layout<Uint8Array> = b.raw(IDENTITY_BYTES);
 const identifiedBody = b.struct({ bodyId: id, emailId: identity, threadId: identity });
 const savedRun = b.struct({ first: uid, last: uid, savedSeconds: b.varint });
+const origin = b.struct({ first: uidOrZero, last: uidOrZero, folderId: id, name: b.string });
 
+export type Origin = b.ValueOf<typeof origin>;
 export type MergedMessage = b.ValueOf<typeof mergedMessage>;
 export type FlagsGroup = b.ValueOf<typeof flagsGroup>;
 export type IdentifiedBody = b.ValueOf<typeof identifiedBody>;
@@ -43,6 +47,12 @@ export const messageKinds = {
   MessagesMerged: { kind: 20, fields: { folderId: id, messages: b.list(mergedMessage) } },
   /** When the messages with these UIDs came into the folder (save-dates.ts). */
   MessagesSaved: { kind: 105, fields: { folderId: id, runs: b.list(savedRun) } },
+  /** Where these UIDs of folders in Trash came from (origins.ts). An origin's `folderId` is 0 if it is not known. */
+  OriginsSet: {
+    kind: 211,
+    level: neededLevel.trashOrigins,
+    fields: { mailboxId: id, folders: b.list(b.struct({ folderId: id, origins: b.list(origin) })) },
+  },
   /** One batch of message-identities.ts. All bodies up to `throughBodyId` have been processed. */
   MessagesIdentified: {
     kind: 94,

@@ -40,7 +40,11 @@ export function planArrival(state: PlanContext, here: Mailbox, mailbox: MovedMai
   const folders = new Map(state.queries.ownFolders(here.id).map((folder) => [folder.uidValidity, folder]));
   const ofFolders = mailbox.folders.flatMap((moved) => {
     const folder = folders.get(moved.uidValidity ?? 0);
-    if (folder === undefined) return [];
+    if (folder === undefined) {
+      // The folder was deleted. Its deleted items have arrived under an id of their own.
+      const id = state.queries.recipients.arrivingFolder(here.id, moved.id);
+      return id === undefined ? [] : planFolderData(state, { id, mailboxId: here.id }, moved);
+    }
     return [...planFolderData(state, folder, moved), recentMarkFact(here.id, folder.id, moved.untoldFrom)];
   });
   return [...ofFolders, ...planMailboxData(state, here, mailbox)];

@@ -178,7 +178,10 @@ function placesOf(state: PlanContext, addresses: readonly string[], { elsewhere 
     const here = state.queries.mailboxByAddress(address);
     if (here !== undefined && isInDomains(domains, address) && isInDomains(domains, here.address)) return here.id;
     if (reference !== undefined) return address;
-    throw new Problem('RecipientNotFound', `Cannot forward mail to ${address}: there is no such mailbox or group.`);
+    throw new Problem(
+      'RecipientNotFound',
+      `Cannot find ${address}: there is no such mailbox or group. Check its spelling.`,
+    );
   });
 }
 

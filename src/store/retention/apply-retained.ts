@@ -10,11 +10,13 @@ import { PERIODS_ROW } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
 import { HIDDEN_ITEM } from '../mailbox-state.ts';
 import { MailboxStateQueries } from '../mailbox-state-queries.ts';
+import type { OriginRows } from '../messages/origin-rows.ts';
 import type { RestoredMessage } from './retention-facts.ts';
 
 export class RetainedWriter {
   readonly #database: Database;
   readonly #mailboxState: MailboxStateQueries;
+  readonly #origins: OriginRows;
   readonly #setPeriods: StatementSync;
   readonly #bodies: BodyReferences;
   readonly #item: StatementSync;
@@ -22,7 +24,8 @@ export class RetainedWriter {
   readonly #deleteRun: StatementSync;
   readonly #hideRun: StatementSync;
 
-  constructor(database: Database) {
+  constructor(database: Database, origins: OriginRows) {
+    this.#origins = origins;
     this.#database = database;
     this.#mailboxState = new MailboxStateQueries(database);
     this.#setPeriods = database.prepare(
@@ -52,8 +55,9 @@ export class RetainedWriter {
     for (const { folderId, ranges } of fact.folders) {
       for (const range of ranges) {
         this.#bodies.release(folderId, range);
-        if (Number(this.#deleteRun.run(folderId, range.first, range.last).changes) > 0) continue;
-        throw impossible(`folder ${folderId} has no deleted item ${range.first}..${range.last}`);
+        if (Number(this.#deleteRun.run(folderId, range.first, range.last).changes) === 0)
+          throw impossible(`folder ${folderId} has no deleted item ${range.first}..${range.last}`);
+        this.#origins.removed(folderId, range);
       }
     }
   }
@@ -70,6 +74,7 @@ export class RetainedWriter {
     if (row === undefined) throw impossible(`deleted item ${folderId}/${uid} is not there`);
     this.#insertMessage.run(targetFolderId, targetUid, lsn, folderId, uid);
     this.#deleteRun.run(folderId, uid, uid);
+    this.#origins.removed(folderId, { first: uid, last: uid });
     return { flags: row[0], sizeBytes: row[1] };
   }
 }

@@ -6,12 +6,13 @@ import { isCollectionFolder } from '../../mail/collection-names.ts';
 import { privateFolderName, sentFolderName } from '../../mail/mailbox-name.ts';
 import type { ChangePort } from '../change-port.ts';
 import { agedLsn, datesWithin, type Period } from '../database/passed-time.ts';
-import { planFolder, validName } from '../folders/plan-folders.ts';
+import { planFolder, planSubscription, validName } from '../folders/plan-folders.ts';
 import { DELIVERY_MEMORY_MS, PURGED_AT_ONCE, REMOVED_MAILBOX_RETENTION_MS, RESTORE_SLICE_MESSAGES } from '../limits.ts';
 import type { DeletedItems } from '../mail-store.ts';
 import type { Folder } from '../mail-types.ts';
-import type { DeletedItem, RestoreOptions } from '../mailbox-state.ts';
+import type { DeletedItem, ItemPosition, RestoreOptions } from '../mailbox-state.ts';
 import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
+import { homeOfItem } from '../messages/origins.ts';
 import { quotaOf } from '../messages/quota.ts';
 import { planSaved } from '../messages/save-dates.ts';
 import type { PlanContext } from '../plan-context.ts';
@@ -39,17 +40,24 @@ export class StoredDeletedItems implements DeletedItems {
     this.#expiry = new Expiry(port);
   }
 
-  list(mailboxId: number, limit: number, isOwner = false): readonly DeletedItem[] {
+  list(mailboxId: number, limit: number, isOwner = false, after?: ItemPosition): readonly DeletedItem[] {
     const shownFromMs = this.#shownFromMs(mailboxId);
-    const items = this.#queries.recoverableItems(mailboxId, limit, isOwner ? shownFromMs : undefined);
+    const items = this.#queries.recoverableItems(mailboxId, limit, isOwner ? shownFromMs : undefined, after);
     return items.map((item) => withTier(item, shownFromMs));
+  }
+
+  /** Mail that was deleted from a calendar is a scheduling message that the calendar has sent. */
+  homeOf(mailboxId: number, item: DeletedItem): string {
+    const { queries } = this.#port.state();
+    if (isCollectionFolder(item.folderName)) return sentFolderName(queries.folders(mailboxId));
+    return homeOfItem(queries, mailboxId, item);
   }
 
   async restore(
     mailboxId: number,
     items: readonly Pick<DeletedItem, 'folderId' | 'uid'>[],
     folderName: string | null,
-    { isOwner = false, counts = { exists: 0, collides: 0, hidden: 0 } }: RestoreOptions = {},
+    { isOwner = false, counts = { exists: 0, collides: 0, hidden: 0, duplicates: 0 } }: RestoreOptions = {},
   ): Promise<number> {
     const wantedName = folderName === null ? null : validName(folderName);
     // Remove duplicates, because the second of two equal items would find nothing to restore.
@@ -67,12 +75,13 @@ export class StoredDeletedItems implements DeletedItems {
           .filter(({ isHidden }) => !(isHidden && isOwner));
         const { mail = [], object = [], collection = [] } = Object.groupBy(found, (item) => this.objects.kindOf(item));
         objects.push(...object, ...collection);
-        for (const [name, group] of byName(mail, wantedName)) {
-          const target = this.#folder(state, mailboxId, name);
-          this.#port.record([planRestore(state, target, group), ...planSaved(state, target, group.length)]);
-        }
-        counts.hidden += mail.filter(({ isHidden }) => isHidden).length;
-        return mail.length;
+        const homes = Map.groupBy(oldestFirst(mail), (item) => wantedName ?? this.homeOf(mailboxId, item));
+        const returned = [...homes].flatMap(([name, group]) =>
+          this.#restoreInto(state, this.#folder(state, mailboxId, name), group, wantedName === null),
+        );
+        counts.hidden += returned.filter(({ isHidden }) => isHidden).length;
+        counts.duplicates += mail.length - returned.length;
+        return returned.length;
       });
     }
     return restored + (await this.objects.restore(mailboxId, objects, counts));
@@ -141,14 +150,31 @@ export class StoredDeletedItems implements DeletedItems {
     return this.#port.state().queries.settings.of(mailboxId).hiddenBeforeMs ?? Number.MIN_SAFE_INTEGER;
   }
 
-  /** Recreates a missing folder. Mail that was deleted from a calendar is a scheduling message that it has sent. */
+  /**
+   * Returns the items that became messages. A client that deletes by a copy to Trash leaves two items of each message.
+   * Their folder gets only one, and the other is purged.
+   */
+  #restoreInto(state: PlanContext, target: Folder, items: readonly DeletedItem[], isHome: boolean): DeletedItem[] {
+    const bodyIds = items.map(({ bodyId }) => bodyId);
+    const held = isHome ? this.#queries.bodiesIn(target.id, bodyIds) : undefined;
+    const { fresh = [], twins = [] } = Object.groupBy(items, ({ bodyId }, at) =>
+      held !== undefined && (held.has(bodyId) || bodyIds.indexOf(bodyId) < at) ? 'twins' : 'fresh',
+    );
+    this.#port.record([
+      ...(fresh.length === 0 ? [] : [planRestore(state, target, fresh), ...planSaved(state, target, fresh.length)]),
+      ...(twins.length === 0 ? [] : [planPurge(twins)]),
+    ]);
+    return fresh;
+  }
+
+  /** Recreates a missing folder, and subscribes to it, because many clients show no other folders. */
   #folder(state: PlanContext, mailboxId: number, former: string): Folder {
-    if (isCollectionFolder(former))
-      return this.#folder(state, mailboxId, sentFolderName(state.queries.folders(mailboxId)));
     const name = privateFolderName(former);
     const found = state.queries.folderByName(mailboxId, former) ?? state.queries.folderByName(mailboxId, name);
     if (found !== undefined) return found;
-    this.#port.record([planFolder(state, mailboxId, name)]);
+    const created = planFolder(state, mailboxId, name);
+    const subscriptions = created.folders.flatMap((each) => planSubscription(state, mailboxId, each.name, true) ?? []);
+    this.#port.record([created, ...subscriptions]);
     return present(state.queries.folderByName(mailboxId, name), 'The folder was just made');
   }
 }
@@ -157,14 +183,7 @@ function withTier(item: DeletedItem, shownFromMs: number): DeletedItem {
   return item.removedMs < shownFromMs ? { ...item, isHidden: true } : item;
 }
 
-/** Sorts the oldest removal first, so that items are restored in the order of their deletion. */
-function byName(items: readonly DeletedItem[], folderName: string | null): Map<string, DeletedItem[]> {
-  const groups = new Map<string, DeletedItem[]>();
-  for (const item of items.toSorted((a, b) => a.removedMs - b.removedMs || a.folderId - b.folderId || a.uid - b.uid)) {
-    const name = folderName ?? item.folderName;
-    const group = groups.get(name) ?? [];
-    groups.set(name, group);
-    group.push(item);
-  }
-  return groups;
+/** Items are restored in the order of their deletion. */
+function oldestFirst(items: readonly DeletedItem[]): DeletedItem[] {
+  return items.toSorted((a, b) => a.removedMs - b.removedMs || a.folderId - b.folderId || a.uid - b.uid);
 }

@@ -393,6 +393,14 @@ export const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } 
     folderId: id,
     runs: fc.array(fc.record({ first: uid, last: uid, savedSeconds: id }), { maxLength: 8 }),
   }),
+  OriginsSet: fc.record({
+    type: type('OriginsSet'),
+    mailboxId: id,
+    folders: fc.array(
+      fc.record({ folderId: id, origins: fc.array(fc.record({ first: uid, last: uid, folderId: id, name: text })) }),
+      { maxLength: 3 },
+    ),
+  }),
   FolderRestarted: fc.record({ type: type('FolderRestarted'), folderId: id, uidValidity: uid }),
   FolderImported: fc.record({
     type: type('FolderImported'),

@@ -9,7 +9,7 @@ import { checkView, PHONE, USER, type Walk, webmailUrl, withWebmail } from '../.
 import { composerOf, press } from '../../support/webmail/writing.ts';
 
 export const walk: Walk = async (blank, demo) => {
-  const deleted = { subject: 'Alt', folder: 'Trash', flags: '\\Deleted' };
+  const deleted = { subject: 'Alt', folder: 'Archive', flags: '\\Deleted' };
   await fillMailbox(demo, [{ subject: 'Rechnung', flags: 'to_do' }, { subject: 'Gruss' }, deleted]);
   const steps = async (page: Page): Promise<void> => {
     await page.goto(webmailUrl(demo));
@@ -73,11 +73,11 @@ async function contacts(page: Page, demo: Demo): Promise<void> {
 async function restore(page: Page, demo: Demo): Promise<void> {
   const client = await ImapClient.open(demo.description.address, demo.description.ports.imap);
   await client.login(USER, 'demo');
-  for (const command of ['SELECT Trash', 'EXPUNGE']) await client.ok(command);
+  for (const command of ['SELECT Archive', 'MOVE 1 Trash', 'SELECT Trash', 'EXPUNGE']) await client.ok(command);
   client.close();
   await page.goto(webmailUrl(demo, '#deleted'));
-  await page.getByRole('checkbox', { name: /aus Papierkorb gelöscht/ }).check();
+  await page.getByRole('checkbox', { name: /aus Archiv gelöscht/ }).check();
   await press(page, '1 wiederherstellen');
-  await page.getByText('1 Element wiederhergestellt. Sehen Sie in „Papierkorb“ nach.').waitFor();
+  await page.getByText('1 Element wiederhergestellt. Sehen Sie in „Archiv“ nach.').waitFor();
   await checkView(page, 'german-restored');
 }

@@ -6,7 +6,8 @@ import { isoTime } from '../../objects.ts';
 import { printSize } from '../../parameters/quantities.ts';
 import { mailboxIdentity, resultSize } from '../../parameters/schemas.ts';
 import { askFirst } from '../../truncated-list.ts';
-import { findMailbox, type ListedItem, listDeletedItems } from '../mailboxes.ts';
+import { findMailbox } from '../mailboxes.ts';
+import { findDeletedItems, itemFilterParameters, itemTest, type ListedItem } from '../removal/recoverable-items.ts';
 
 export const getRecoverableItems = declareCommand({
   name: 'Get-RecoverableItems',
@@ -16,13 +17,19 @@ export const getRecoverableItems = declareCommand({
   parameters: () =>
     z.strictObject({
       Identity: mailboxIdentity,
+      ...itemFilterParameters(),
       ResultSize: resultSize('The maximum number of items.', adminLimits.maxRecoverableItems),
     }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
   columns: [
     { name: 'Identity', type: 'text', description: 'The value for Restore-RecoverableItems -Item.' },
-    { name: 'Folder', type: 'text', description: 'The original folder, or a path such as \\Calendar\\Projects.' },
+    {
+      name: 'Folder',
+      type: 'text',
+      description: 'The folder to which it returns, or a path such as \\Calendar\\Projects.',
+    },
+    { name: 'From', type: 'text', description: "The sender's address." },
     { name: 'Subject', type: 'text', description: 'Its subject, as it was written.' },
     { name: 'Received', type: 'time', description: "The message's date in its folder." },
     { name: 'Deleted', type: 'time', description: 'When it was deleted.' },
@@ -34,10 +41,17 @@ export const getRecoverableItems = declareCommand({
     },
   ],
   table: ['Identity', 'Folder', 'Deleted', 'Size', 'Hidden', 'Subject'],
-  examples: [{ line: 'Get-RecoverableItems anna@example.test', what: 'Lists what Anna can recover.' }],
-  handler: async (context, { Identity: identity, ResultSize: limit }) => {
+  examples: [
+    { line: 'Get-RecoverableItems anna@example.test', what: 'Lists what Anna can recover.' },
+    {
+      line: 'Get-RecoverableItems anna@example.test -From example.org -Subject invoice',
+      what: 'Lists the invoices from one domain.',
+    },
+  ],
+  handler: async (context, { Identity: identity, ResultSize: limit, ...filter }) => {
+    const test = itemTest(filter);
     const mailbox = await findMailbox(context, identity);
-    const items = await askFirst(context, (count) => listDeletedItems(context, mailbox, count), {
+    const items = await askFirst(context, (count) => findDeletedItems(context, mailbox, test, count), {
       what: 'items',
       limit,
     });
@@ -49,6 +63,7 @@ function itemRow(item: ListedItem) {
   return {
     Identity: `${item.folderId}:${item.uid}`,
     Folder: item.folderName,
+    From: item.kind === undefined ? (item.sender ?? null) : null,
     Subject: item.kind === 'collection' ? `${item.subject} (with all its entries)` : item.subject,
     Received: isoTime(item.internalDateMs),
     Deleted: isoTime(item.removedMs),
