@@ -183,6 +183,26 @@ export const relayLimits = {
   shortChunkBytes: 16 * KIB,
 };
 
+/** For folders in other storage groups (imap/remote/). */
+export const remoteLimits = {
+  /** How long the front end repeats a request. It is longer than a failover. */
+  retryMs: 20_000,
+  firstRetryPauseMs: 10,
+  /** For one attempt, which may store the largest message. */
+  requestMs: 2 * MINUTE_MS,
+  /** How long a session waits for the front end. */
+  sessionWaitMs: 3 * MINUTE_MS,
+  /** LIST leaves out a storage group that takes longer. */
+  listMs: 3_000,
+  /** For this long after its own storage group has returned, a session waits for the others. */
+  failoverMs: 5_000,
+  /** The front end and the session each keep the user's groups for this long. */
+  groupsMs: 1_000,
+  /** COPY and MOVE store this much in one step, or a single larger message. */
+  batchBytes: 16 * MIB,
+  pieceBytes: 256 * KIB,
+};
+
 /** Spam filter training, in each copy's process. */
 export const trainingLimits = {
   /** Queued messages, in total and per mailbox: a user who moves a whole archive must not fill the queue. */

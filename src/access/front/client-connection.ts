@@ -188,7 +188,12 @@ export class ClientConnection {
     }
     const finder = this.#options.finders.find((candidate) => candidate.storageGroup === result.storageGroup);
     const restMark = crypto.randomUUID().replaceAll('-', '');
-    const opened = { mailboxId: result.mailboxId, guid: result.guid, delegateGuid: result.delegate?.guid };
+    const opened = {
+      mailboxId: result.mailboxId,
+      guid: result.guid,
+      address: result.address,
+      delegateGuid: result.delegate?.guid,
+    };
     this.#relay =
       finder && new SessionRelay({ ...this.#options, client: this.#asRelayed(), finder, ...opened, restMark });
     const relay = this.#relay;

@@ -1,4 +1,10 @@
 /** What a front end needs from a protocol. After the login it relays bytes without parsing them. */
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Channel } from '../../base/wire/network.ts';
+import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
+import type { CopyLanes } from '../../copy-api/client/copy-lanes.ts';
+import type { CopyHello } from '../../copy-api/copy-protocol.ts';
 import type { PlainCredentials } from './sasl-plain.ts';
 
 export type GreetingEffect =
@@ -43,6 +49,27 @@ export interface Greeting {
   handOver(): LoginHandover;
 }
 
+/** What the front end knows about a client whose session may use other storage groups than the user's own. */
+export interface SessionOrigin {
+  /** The user's GUID. */
+  readonly guid: string;
+  readonly finders: readonly CopyFinder[];
+  /** The storage group with the user's mailbox. */
+  readonly home: CopyFinder;
+  /** The storage group in which the session is now. */
+  readonly current: () => CopyFinder;
+  /** The fields that name the user to a copy of that storage group. */
+  readonly helloFor: (finder: CopyFinder) => CopyHello;
+  readonly lanes: CopyLanes;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export interface SessionRouter {
+  /** Serves a channel on which the session sends requests for other storage groups. */
+  serve(channel: Channel): void;
+}
+
 export interface FrontProtocol {
   /** Used for ALPN (RFC 7301) and in log lines. */
   readonly name: string;
@@ -51,6 +78,8 @@ export interface FrontProtocol {
   /** The administration command that sets the connection limits. */
   readonly settingsCommand: string;
   greeting(options: GreetingOptions): Greeting;
+  /** Absent if the protocol opens only one mailbox. */
+  readonly router?: (origin: SessionOrigin) => SessionRouter;
   /** The line that the server sends when it closes the connection on its own. */
   farewell(reason: string): string;
 }

@@ -6,6 +6,8 @@
  * active, the relay opens a session on the next copy with that state, and replays the input that has had no response.
  * The client notices only a delay. A client that has received part of a response cannot be resumed. It is disconnected
  * at once, so that it reconnects sooner.
+ *
+ * A session that opens a folder in another storage group moves there in the same way: its last state names that group.
  */
 import { scaledMs, unscaledMs } from '../../base/async/timeout-scale.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
@@ -17,9 +19,9 @@ import type { ReadScheduler } from '../../base/wire/read-scheduler.ts';
 import type { ActiveCopy } from '../../copy-api/client/active-copy.ts';
 import { type CopyFinder, mayLackSince } from '../../copy-api/client/copy-finder.ts';
 import type { CopyLanes } from '../../copy-api/client/copy-lanes.ts';
-import { copyEndpoint, encodeHello } from '../../copy-api/copy-protocol.ts';
+import { type CopyHello, copyEndpoint, encodeHello } from '../../copy-api/copy-protocol.ts';
 import { relayLimits } from '../limits.ts';
-import type { FrontProtocol, LoginHandover } from './protocol.ts';
+import type { FrontProtocol, LoginHandover, SessionOrigin, SessionRouter } from './protocol.ts';
 import { type ReplayBudget, ReplayBuffer } from './replay-buffer.ts';
 
 export interface RelayedClient {
@@ -34,7 +36,7 @@ export interface RelayedClient {
 
 /** Shared by all clients of a front end. */
 export interface RelayParts {
-  readonly protocol: Pick<FrontProtocol, 'name' | 'service'>;
+  readonly protocol: Pick<FrontProtocol, 'name' | 'service' | 'router'>;
   readonly admission: Admission;
   readonly lanes: CopyLanes;
   readonly unanswered: ReplayBudget;
@@ -45,22 +47,36 @@ export interface RelayParts {
 
 export interface RelayOptions extends RelayParts {
   readonly client: RelayedClient;
+  /** The storage group of the mailbox. */
   readonly finder: CopyFinder;
+  /** All storage groups. Without them, or without the mailbox's GUID, the session stays in its own. */
+  readonly finders?: readonly CopyFinder[];
   readonly mailboxId: number;
-  /** The mailbox's GUID. */
+  /** The mailbox's GUID and address. */
   readonly guid?: string | undefined;
+  readonly address?: string;
   /** The user's GUID, if the user has opened another user's mailbox. */
   readonly delegateGuid?: string | undefined;
   /** 32 unguessable hex digits. A frame that starts with them has a resume state as its first line. */
   readonly restMark: string;
 }
 
+/** The fields that the relay reads. ResumeState in sessions/session-protocol.ts explains them. */
+type HeldState = { readonly compressed?: boolean; readonly moveTo?: string };
+
+type Opened = { readonly copy: ActiveCopy; readonly channel: Channel };
+
 export class SessionRelay {
   readonly #options: RelayOptions;
+  /** The storage group in which the session is. */
+  #finder: CopyFinder;
+  #router: SessionRouter | undefined;
   #channel: Channel | undefined;
+  /** The channel on which the session sends requests for other storage groups. */
+  #requests: Channel | undefined;
   #stopWatching: (() => void) | undefined;
   /** The state that the session last reported. Undefined if it has sent a frame without one since. */
-  #resumeState: { readonly compressed?: boolean } | undefined;
+  #resumeState: HeldState | undefined;
   #replay: ReplayBuffer;
   /** The number of continuation requests (`+`) that the client has received since the resume state. */
   #invited = 0;
@@ -73,6 +89,7 @@ export class SessionRelay {
 
   constructor(options: RelayOptions) {
     this.#options = options;
+    this.#finder = options.finder;
     this.#replay = new ReplayBuffer(options.unanswered);
   }
 
@@ -86,7 +103,7 @@ export class SessionRelay {
     const opened = await this.#open();
     if (opened === undefined) return false;
     const { tag, rest } = handOver();
-    this.#join(opened.channel, opened.copy.epoch, { tag });
+    this.#join(opened, { tag });
     if (rest.length > 0) this.#sendToSession(opened.channel, rest);
     this.#options.client.resume();
     return true;
@@ -114,16 +131,16 @@ export class SessionRelay {
   close(reason: string): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#stopWatching?.();
-    this.#leavePlace();
+    this.#letGo(reason);
     this.#channel?.close(reason);
     this.#replay.clear();
     this.#options.client.close(reason);
   }
 
   /** Waits for the session's turn, and opens a channel to the copy that is active then. */
-  async #open(): Promise<{ readonly copy: ActiveCopy; readonly channel: Channel } | undefined> {
-    const { admission, finder, mailboxId } = this.#options;
+  async #open(): Promise<Opened | undefined> {
+    const { admission, mailboxId } = this.#options;
+    const finder = this.#finder;
     this.#freePlace = await admission.session(finder.storageGroup, mailboxId);
     const copy = this.#isClosed ? undefined : finder.active();
     const channel = copy && (await this.#connect(copy));
@@ -133,9 +150,9 @@ export class SessionRelay {
   }
 
   async #connect({ host }: ActiveCopy): Promise<Channel | undefined> {
-    const { lanes, finder, logger, protocol } = this.#options;
+    const { lanes, logger, protocol } = this.#options;
     try {
-      const channel = await lanes.open(copyEndpoint(host, finder.storageGroup), relayLimits.connectTimeoutMs);
+      const channel = await lanes.open(copyEndpoint(host, this.#finder.storageGroup), relayLimits.connectTimeoutMs);
       if (!this.#isClosed) return channel;
       channel.close('the client left');
     } catch (error) {
@@ -149,54 +166,106 @@ export class SessionRelay {
     this.#freePlace = undefined;
   }
 
-  /** `input` is replayed to the new session. The previous copy may already have executed it. */
-  #join(channel: Channel, epoch: number, how: { tag: string; resume?: object }, input: readonly Buffer[] = []): void {
-    const { finder, mailboxId, guid, delegateGuid, restMark, protocol, unanswered, client } = this.#options;
+  /** `input` is replayed to the new session. The previous copy may already have executed its first `repeatedBytes`. */
+  #join(
+    { channel, copy }: Opened,
+    how: { tag: string; resume?: HeldState; repeatedBytes?: number },
+    input: readonly Buffer[] = [],
+  ): void {
+    const { restMark, unanswered, client } = this.#options;
+    const { epoch } = copy;
     this.#channel = channel;
     this.#resumeState = how.resume;
     channel.onClose((reason) => this.#leave(channel, epoch, reason));
-    channel.onFrame((bytes) => this.#onFrame(channel, bytes));
-    this.#stopWatching = finder.onChange((active) => {
+    channel.onFrame((frame) => {
+      const isAsking = frame.length === restMark.length + 1 && frame.toString('latin1') === `${restMark}\n`;
+      if (isAsking) void this.#openForRequests({ channel, copy });
+      else this.#onFrame(channel, frame);
+    });
+    this.#stopWatching = this.#finder.onChange((active) => {
       if (active !== undefined && active.epoch > epoch) this.#leave(channel, epoch, 'another copy became active');
     });
-    const repeatedBytes = frameLength(input);
-    const again = { ...(repeatedBytes > 0 && { repeatedBytes }), invited: this.#invited };
-    const opened = { mailboxId, guid, ...(delegateGuid !== undefined && { isDelegate: true, delegateGuid }) };
-    const abilities = client.compress && { compresses: true };
-    channel.send(encodeHello({ service: protocol.service, ...opened, restMark, ...abilities, ...how, ...again }));
+    const abilities = { ...(client.compress && { compresses: true }), ...(this.#origin() && { routes: true }) };
+    const hello = { ...this.#helloFor(this.#finder), restMark, ...abilities, ...how, invited: this.#invited };
+    channel.send(encodeHello(hello));
     this.#replay.clear();
     this.#replay = new ReplayBuffer(unanswered);
     for (const bytes of input) this.#sendToSession(channel, bytes);
   }
 
+  #helloFor(finder: CopyFinder): CopyHello {
+    const { protocol, mailboxId, guid, address, delegateGuid } = this.#options;
+    if (finder !== this.#options.finder) return { service: protocol.service, visitor: { guid, address } };
+    const delegate = delegateGuid !== undefined && { isDelegate: true, delegateGuid };
+    return { service: protocol.service, mailboxId, guid, ...delegate };
+  }
+
+  /** Undefined if the session stays in its storage group. A delegate sees only the mailbox that she has opened. */
+  #origin(): SessionOrigin | undefined {
+    const { protocol, finder: home, finders, guid, delegateGuid, lanes, clock, logger } = this.#options;
+    if (!protocol.router || finders === undefined || guid === undefined || delegateGuid !== undefined) return undefined;
+    const helloFor = (finder: CopyFinder): CopyHello => this.#helloFor(finder);
+    return { guid, finders, home, current: () => this.#finder, helloFor, lanes, clock, logger };
+  }
+
+  /** A session asks for this channel when it first needs another storage group. */
+  async #openForRequests({ channel: session, copy }: Opened): Promise<void> {
+    const { protocol, restMark } = this.#options;
+    const origin = this.#origin();
+    this.#router ??= origin && protocol.router?.(origin);
+    const channel = await this.#connect(copy);
+    if (channel === undefined || this.#router === undefined || this.#channel !== session) {
+      channel?.close('the session has left');
+      return session.close('there is no channel for its requests');
+    }
+    this.#router.serve(channel);
+    this.#requests = channel;
+    channel.send(encodeHello({ service: protocol.service, requestsOf: restMark }));
+  }
+
   #leave(channel: Channel, epoch: number, reason: string): void {
     if (this.#channel !== channel) return;
     this.#channel = undefined;
-    this.#stopWatching?.();
-    this.#leavePlace();
+    this.#letGo(reason);
     channel.close(reason);
     const input = this.#replay.pieces;
     if (this.#resumeState === undefined || input === undefined || this.#isClosed) return this.close(reason);
-    this.#resume(epoch, this.#resumeState, input).catch((error: unknown) => this.close(messageOf(error)));
+    const { moveTo, ...state } = this.#resumeState;
+    const finder = this.#options.finders?.find(({ storageGroup }) => storageGroup === moveTo);
+    if (moveTo !== undefined && finder === undefined) return this.close('the storage group was removed');
+    this.#finder = finder ?? this.#finder;
+    this.#resume(finder ? undefined : epoch, state, input).catch((error: unknown) => this.close(messageOf(error)));
   }
 
-  /** Resumes on the next active copy, unless a lossy failover may have dropped what the client has seen. */
-  async #resume(epoch: number, state: object, input: readonly Buffer[]): Promise<void> {
-    const { clock, finder, client } = this.#options;
+  #letGo(reason: string): void {
+    this.#stopWatching?.();
+    this.#leavePlace();
+    this.#requests?.close(reason);
+    this.#requests = undefined;
+  }
+
+  /**
+   * Resumes on the next active copy, unless a lossy failover may have dropped what the client has seen in `epoch`.
+   * After a move there is no such epoch, and no copy has executed any of the input.
+   */
+  async #resume(epoch: number | undefined, resume: HeldState, input: readonly Buffer[]): Promise<void> {
+    const { clock, client } = this.#options;
+    const mayLack = (copy: ActiveCopy): boolean => epoch !== undefined && mayLackSince(copy, epoch);
+    const repeatedBytes = epoch === undefined ? 0 : frameLength(input);
     // Stay paused until the new session responds: a copy that is just dying would lose the client's input.
     client.pause();
     const deadlineMs = this.#resumeUntilMs ?? clock.monotonicMs() + scaledMs(clock, relayLimits.resumeTimeoutMs);
     this.#resumeUntilMs = deadlineMs;
     while (!this.#isClosed && clock.monotonicMs() < deadlineMs) {
-      const copy = await finder.whenActive(unscaledMs(clock, deadlineMs - clock.monotonicMs()));
-      if (copy === undefined || mayLackSince(copy, epoch)) break;
+      const copy = await this.#finder.whenActive(unscaledMs(clock, deadlineMs - clock.monotonicMs()));
+      if (copy === undefined || mayLack(copy)) break;
       // This may be the copy that has just failed, if the failure is not known yet.
-      if (copy.epoch <= epoch) await sleep(clock, relayLimits.resumePauseMs);
+      if (copy.epoch <= (epoch ?? 0)) await sleep(clock, relayLimits.resumePauseMs);
       const opened = await this.#open();
       if (opened === undefined) await sleep(clock, relayLimits.resumePauseMs);
       // Another failover may have happened while the session waited for its turn.
-      else if (mayLackSince(opened.copy, epoch)) opened.channel.close('the copy may lack what the client has seen');
-      else return this.#join(opened.channel, opened.copy.epoch, { tag: '*', resume: state }, input);
+      else if (mayLack(opened.copy)) opened.channel.close('the copy may lack what the client has seen');
+      else return this.#join(opened, { tag: '*', resume, ...(repeatedBytes > 0 && { repeatedBytes }) }, input);
       this.#leavePlace();
     }
     this.close('no copy could resume the session');

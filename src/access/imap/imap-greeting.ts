@@ -6,6 +6,7 @@ import { LoginGreeting, type LoginResponses, type Refusal } from '../front/login
 import type { FrontProtocol, GreetingOptions } from '../front/protocol.ts';
 import type { GreetingLimits } from '../limits.ts';
 import { capabilitiesBeforeLogin } from './capability.ts';
+import { RemoteRouter } from './remote/router.ts';
 import { idResponse, parseId } from './syntax/id.ts';
 import { ArgumentReader } from './wire/arguments.ts';
 import { CommandReader } from './wire/command-reader.ts';
@@ -133,5 +134,6 @@ export const imapProtocol: FrontProtocol = {
   service: IMAP_SERVICE,
   settingsCommand: 'Set-ImapSettings',
   greeting: (options) => new ImapGreeting(options),
+  router: (origin) => new RemoteRouter(origin),
   farewell: (reason) => imapResponses.farewell(reason),
 };

@@ -8,7 +8,9 @@ import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
 import { KIB } from '../../base/units.ts';
+import type { Channel } from '../../base/wire/network.ts';
 import { count, text } from '../../base/wire/schemas.ts';
+import type { Account } from '../../mailbox/account/account.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { notifyLimits, searchLimits, sessionLimits } from '../limits.ts';
 import { resumedState, type SessionLink, type SessionProtocol } from '../sessions/session-protocol.ts';
@@ -16,17 +18,15 @@ import { StructureCache } from './fetch/structure-cache.ts';
 import { imapProtocol } from './imap-greeting.ts';
 import { DIGEST_CHARACTERS } from './notify/outline.ts';
 import { RecentRegistry } from './recent.ts';
+import { commandSchema, enabledFields } from './remote/protocol.ts';
+import { serveRemoteRequests } from './remote-requests.ts';
 import { ImapSession, type ImapSessionOptions } from './session.ts';
 import { UploadSpace } from './upload-space.ts';
 
 const tag = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024));
 
 const resumeStateSchema = v.strictObject({
-  condstore: v.boolean(),
-  qresync: v.boolean(),
-  utf8: v.exactOptional(v.literal(true)),
-  rev2: v.exactOptional(v.literal(true)),
-  compressed: v.exactOptional(v.literal(true)),
+  ...enabledFields,
   idleTag: v.nullable(tag),
   folder: v.nullable(
     v.strictObject({
@@ -51,6 +51,7 @@ const resumeStateSchema = v.strictObject({
     }),
   ),
   commands: v.strictObject({ position: count, lsn: count }),
+  pending: v.exactOptional(commandSchema),
 });
 
 /** Fits the output that is buffered before a flush, plus one message or piece of a message. */
@@ -88,6 +89,11 @@ export class ImapSessions implements SessionProtocol {
         'imap: the starting point for recent messages was not saved',
       );
     });
+  }
+
+  serveRequests(channel: Channel, account: Account, onClose: () => void): void {
+    const serving = present(this.#serving, 'Requests are served on a store');
+    serveRemoteRequests(channel, { ...this.#options, ...serving, account, uploads: this.#uploads }, onClose);
   }
 
   open(link: SessionLink): ReturnType<SessionProtocol['open']> {

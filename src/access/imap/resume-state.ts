@@ -3,6 +3,7 @@
  * active copy, so a failover closes no connection that is between two responses.
  */
 import type { ViewMark } from '../../mailbox/account/folder-changes.ts';
+import type { EncodedCommand } from './remote/protocol.ts';
 import type { ArgumentText } from './wire/arguments.ts';
 
 export interface FolderResumeState extends ViewMark {
@@ -43,12 +44,15 @@ export interface ImapResumeState extends Readonly<EnabledExtensions> {
     /** No command after `position` was executed before this LSN. */
     readonly lsn: number;
   };
+  /** The SELECT or EXAMINE for which the session has come from another storage group. It has not been executed. */
+  readonly pending?: EncodedCommand;
 }
 
-/** The state as it is sent to the front end. ResumeState in sessions/session-protocol.ts explains the two fields. */
+/** The state as it is sent to the front end. ResumeState in sessions/session-protocol.ts explains the fields. */
 export interface ReportedResumeState extends ImapResumeState {
   readonly heardBytes: number;
   readonly invited?: number;
+  readonly moveTo?: string;
 }
 
 /** The input that is replayed from the previous copy. SessionLink explains the fields. */
@@ -59,4 +63,13 @@ export interface ReplayedInput {
 
 export function enabledIn({ condstore, qresync, utf8, rev2, compressed }: ImapResumeState): EnabledExtensions {
   return { condstore, qresync, ...(utf8 && { utf8 }), ...(rev2 && { rev2 }), ...(compressed && { compressed }) };
+}
+
+/**
+ * The state for another storage group, in which these LSNs mean nothing. A client that watches folders by NOTIFY then
+ * gets NOTIFICATIONOVERFLOW, because no outline has the empty digest.
+ */
+export function withoutLsns(state: ReportedResumeState): ReportedResumeState {
+  const notify = state.notify && { notify: { ...state.notify, lsn: 0, digest: '' } };
+  return { ...state, ...notify, commands: { ...state.commands, lsn: 0 } };
 }

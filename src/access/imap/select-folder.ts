@@ -21,10 +21,7 @@ export async function selectFolder(
   const { name, condstore, known } = args;
   const { enabled } = session;
   if (known !== undefined && !enabled.qresync) throw new ImapSyntaxError('QRESYNC was not enabled');
-  // CLOSED tells the client that the following responses concern the new folder (RFC 7162 3.2.11).
-  if (session.selected !== undefined && (enabled.qresync || enabled.rev2))
-    session.out.text(untagged('OK', 'Previous folder closed', 'CLOSED'));
-  session.select(undefined);
+  closeFolder(session);
   const folder = existingFolder(session, name, { needs: 'r' });
   const rights = session.account.rightsIn(folder);
   // Without any right to change the folder, it is READ-ONLY (RFC 4314 5.2).
@@ -47,6 +44,13 @@ export async function selectFolder(
   if (unseen !== undefined) out.text(untagged('OK', 'First unseen', `UNSEEN ${unseen}`));
   if (known !== undefined) await sendChanges(session, { folder, selected }, known);
   return { code: readOnly ? 'READ-ONLY' : 'READ-WRITE' };
+}
+
+/** CLOSED tells the client that the following responses concern the new folder (RFC 7162 3.2.11). */
+export function closeFolder(session: SessionContext): void {
+  if (session.selected !== undefined && (session.enabled.qresync || session.enabled.rev2))
+    session.out.text(untagged('OK', 'Previous folder closed', 'CLOSED'));
+  session.select(undefined);
 }
 
 /** Whether the mailbox has reached its warning quota (RFC 9208 5.3). */

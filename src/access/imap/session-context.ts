@@ -6,12 +6,13 @@ import type { Account } from '../../mailbox/account/account.ts';
 import { viewAt } from '../../mailbox/account/folder-changes.ts';
 import type { MailQueries } from '../../mailbox/account/mail-queries.ts';
 import type { TimeSlice } from '../../mailbox/account/time-slice.ts';
-import type { IdempotencyKey } from '../../store/mail-types.ts';
+import type { Folder, IdempotencyKey } from '../../store/mail-types.ts';
 import { type SessionLimits, sessionLimits } from '../limits.ts';
 import type { StructureCache } from './fetch/structure-cache.ts';
 import { Notifier } from './notify/notifier.ts';
 import type { Output } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
+import { RemoteFolders, type RemoteFoldersOptions } from './remote/remote-folders.ts';
 import { type EnabledExtensions, enabledIn, type ImapResumeState } from './resume-state.ts';
 import { SelectedFolder } from './selected-folder.ts';
 import type { SessionServices } from './session-services.ts';
@@ -29,7 +30,7 @@ export interface SessionContextOptions {
   readonly frontCompresses?: boolean;
 }
 
-interface SessionParts extends Pick<SessionContext, 'out' | 'upload'> {
+interface SessionParts extends Pick<SessionContext, 'out' | 'upload'>, Pick<RemoteFoldersOptions, 'connect'> {
   readonly continuity: Pick<SessionContext, 'once' | 'hasMoreToReplay'>;
   /** Called when the selected folder, or one that NOTIFY watches, changes. */
   readonly onChange: () => void;
@@ -46,7 +47,8 @@ export class SessionContext implements SessionServices {
   readonly limits: SessionLimits;
   readonly frontCompresses: boolean;
   readonly out: Output;
-  readonly upload: Pick<Upload, 'withFile'>;
+  readonly upload: Pick<Upload, 'withFile' | 'completed'>;
+  readonly remote: RemoteFolders;
   readonly notifier: Notifier;
   readonly enabled: EnabledExtensions = { condstore: false, qresync: false };
   /** The tag of the current command. */
@@ -66,6 +68,7 @@ export class SessionContext implements SessionServices {
     this.frontCompresses = options.frontCompresses ?? false;
     this.out = parts.out;
     this.upload = parts.upload;
+    this.remote = new RemoteFolders({ account: this.account, enabled: this.enabled, connect: parts.connect });
     this.notifier = new Notifier(this, parts.onChange);
     this.#parts = parts;
   }
@@ -84,6 +87,15 @@ export class SessionContext implements SessionServices {
     return this.#selected;
   }
 
+  /** Whether the client follows a folder that it may lose by leaving a group. */
+  get dependsOnGroups(): boolean {
+    return this.account.groups.length > 0 && this.#followsOthers(this.#selected?.folder);
+  }
+
+  #followsOthers(selected: Folder | undefined): boolean {
+    return this.notifier.isOn || (selected !== undefined && selected.mailboxId !== this.account.mailboxId);
+  }
+
   /** For commands that are defined with `needsSelected`. */
   selectedFolder(): SelectedFolder {
     assert(this.#selected !== undefined, 'The command table says that a folder is selected');
@@ -97,9 +109,10 @@ export class SessionContext implements SessionServices {
   }
 
   /** Takes over the previous session's state. False if the client's view of its folder cannot be rebuilt. */
-  restore(state: ImapResumeState): boolean {
+  async restore(state: ImapResumeState): Promise<boolean> {
     Object.assign(this.enabled, enabledIn(state));
     if (state.notify !== undefined) this.notifier.resume(state.notify);
+    if (this.#followsOthers(this.store.folderById(state.folder?.id ?? 0))) await this.remote.updateGroups();
     if (state.folder === null) return true;
     const folder = this.store.folderById(state.folder.id);
     const known = folder && viewAt(this.store, folder, state.folder);

@@ -184,6 +184,7 @@ test('session: an exception in the store: logged, the client hears only SERVERBU
   };
   const store = Object.create(world.store, {
     commandsRecordedAt: { value: 0 },
+    mailboxById: { value: () => assert.fail('secret') },
     subscriptions: { value: () => assert.fail('secret') },
   });
   Object.defineProperty(store, 'folders', { value: () => assert.fail('secret') });

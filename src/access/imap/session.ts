@@ -6,6 +6,7 @@
  * BAD. If the copy no longer serves, the outcome is unknown, so the connection closes without a response.
  */
 
+import { present } from '../../base/assert.ts';
 import { Mutex } from '../../base/async/mutex.ts';
 import type { BufferPool } from '../../base/buffer-pool.ts';
 import type { Cancel } from '../../base/clock.ts';
@@ -17,10 +18,12 @@ import type { Completion } from './command.ts';
 import { Continuity } from './continuity.ts';
 import { findCommand } from './dispatch.ts';
 import { internalError, type Reply, replyFor } from './errors.ts';
+import { execute } from './execute.ts';
 import { InactivityTimer } from './inactivity-timer.ts';
 import { Output, SessionEnded } from './output.ts';
+import { decodeCommand, encodeCommand } from './remote/protocol.ts';
 import { replayActionFor, wasAlreadyExecuted } from './replayed-commands.ts';
-import type { ImapResumeState, ReplayedInput, ReportedResumeState } from './resume-state.ts';
+import { type ImapResumeState, type ReplayedInput, type ReportedResumeState, withoutLsns } from './resume-state.ts';
 import { SessionContext, type SessionContextOptions } from './session-context.ts';
 import { sendUpdates } from './updates.ts';
 import { Upload } from './upload.ts';
@@ -30,7 +33,7 @@ import { CommandReader, type ReaderEvent } from './wire/command-reader.ts';
 import { tagged, untagged } from './wire/print.ts';
 import { type Command, ImapSyntaxError } from './wire/token.ts';
 
-type Link = Pick<SessionLink<ReportedResumeState>, 'send' | 'close' | 'onRest' | 'connectionId'>;
+type Link = Pick<SessionLink<ReportedResumeState>, 'send' | 'close' | 'onRest' | 'connectionId' | 'connect'>;
 
 export interface ImapSessionOptions extends SessionContextOptions, Link {
   /** Shared by all sessions of the process, as `responseMemory` is. */
@@ -76,7 +79,7 @@ export class ImapSession {
       isClosed: () => this.#isClosed,
     });
     const parts = { out: this.#out, upload: this.#upload, continuity: this.#continuity };
-    this.#context = new SessionContext(options, { ...parts, onChange: () => this.#wake() });
+    this.#context = new SessionContext(options, { ...parts, connect: options.connect, onChange: () => this.#wake() });
     this.#keepAliveTimer = new InactivityTimer(clock, limits.signOfLifeMs, () => this.#sendKeepAlive());
     this.#logoutTimer = new InactivityTimer(clock, limits.inactivityMs, () => this.#onInactivity());
   }
@@ -97,10 +100,11 @@ export class ImapSession {
   resume(state: ImapResumeState, replayed?: ReplayedInput): Promise<void> {
     this.#continuity.resume(state, replayed);
     return this.#turn(async () => {
-      if (!this.#context.restore(state)) return this.#bye('The selected folder has changed, log in again');
+      if (!(await this.#context.restore(state))) return this.#bye('The selected folder has changed, log in again');
       if (this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
       this.#idleTag = state.idleTag ?? undefined;
-      if (this.#acceptsUpdates) await this.#sendUnsolicited();
+      if (state.pending !== undefined) await this.#onCommand(decodeCommand(state.pending));
+      else if (this.#acceptsUpdates) await this.#sendUnsolicited();
       await this.#out.flush();
       // The front end waits for a first frame, and a replayed partial command produces none.
       this.#reportState();
@@ -167,7 +171,8 @@ export class ImapSession {
   }
 
   #fail(error: unknown): void {
-    if (!(error instanceof SessionEnded) && !isProblem(error, 'NotActive')) this.#logFailure(error, 'session');
+    const isExpected = error instanceof SessionEnded || isProblem(error, 'NotActive') || this.#isClosed;
+    if (!isExpected) this.#logFailure(error, 'session');
     this.#end();
   }
 
@@ -223,6 +228,7 @@ export class ImapSession {
   }
 
   async #onCommand(command: Command): Promise<void> {
+    if (this.#context.dependsOnGroups) await this.#context.remote.updateGroups();
     // SELECT and EXAMINE leave the folder, and report its new UIDVALIDITY if it has one.
     const leavesFolder = command.name === 'SELECT' || command.name === 'EXAMINE';
     if (!leavesFolder && this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
@@ -250,9 +256,7 @@ export class ImapSession {
       await this.#endWithUnknownOutcome(definition.name);
       throw new SessionEnded('The outcome of the command is unknown');
     }
-    const run = definition.prepare(args, context.limits);
-    if (definition.needsSelected && context.selected === undefined) throw new ImapSyntaxError('Select a folder first');
-    const completion = await run(context, action === 'done');
+    const completion = await execute(context, { command, definition, args, wasDone: action === 'done' });
     if (definition.announcement !== 'nothing') await sendUpdates(context, definition.announcement === 'all');
     return { text: `${definition.name} completed`, ...completion };
   }
@@ -262,12 +266,21 @@ export class ImapSession {
   }
 
   async #complete(command: Command, completion: Completion): Promise<void> {
+    if (completion.moveTo !== undefined) return this.#move(completion.moveTo, command);
     if (completion.next === 'idle') return this.#beginIdle(command.tag);
     if (completion.next === 'compress') return this.#beginCompression(command.tag);
     this.#out.text(tagged(command.tag, 'OK', completion.text ?? '', completion.code));
     if (completion.next !== 'logout') return this.#endResponse();
     // Send no resume state, or the front end would resume the session.
     await this.#out.flush();
+    this.#end();
+  }
+
+  /** The front end resumes the session in another storage group, which begins with this command. */
+  async #move(moveTo: string, command: Command): Promise<void> {
+    await this.#out.flush();
+    const state = present(this.#resumeState(), 'A session without a selected folder can be resumed');
+    this.#link.onRest({ ...withoutLsns(state), moveTo, pending: encodeCommand(command) });
     this.#end();
   }
 
@@ -325,6 +338,7 @@ export class ImapSession {
     void this.#turn(async () => {
       this.#wakeIsDue = false;
       if (!this.#acceptsUpdates) return;
+      if (this.#context.dependsOnGroups) await this.#context.remote.updateGroups();
       if (this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
       const digest = this.#context.notifier.resumeState()?.digest;
       await this.#sendUnsolicited();

@@ -78,6 +78,14 @@ export class Upload {
     }
   }
 
+  /** The file for another storage group to fetch. It stays until `end`. Throws TempFile's Problems. */
+  completed(): Pick<TempFile, 'read'> {
+    if (this.#problem !== undefined) throw this.#problem;
+    if (this.#file === undefined) throw new SessionEnded('The client is gone');
+    this.#space.markComplete(this.#uploader);
+    return this.#file;
+  }
+
   /** Call this after each command, whether it was executed or not. */
   end(): void {
     void this.#file?.close();

@@ -69,6 +69,12 @@ export class ResponseBatcher {
     this.#sendFrame([], undefined, rest);
   }
 
+  /** An empty state asks the front end for a channel for requests. The state that it holds stays valid. */
+  askForChannel(): void {
+    this.flush();
+    this.#options.channel.send(Buffer.from(`${this.#options.restMark}\n`));
+  }
+
   #sendFrame(parts: readonly Uint8Array[], taken: (() => void) | undefined, rest: ResumeState | undefined): void {
     const { channel, restMark } = this.#options;
     const line = rest && Buffer.from(`${restMark}${JSON.stringify(rest)}\n`);

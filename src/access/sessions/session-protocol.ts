@@ -1,6 +1,8 @@
 /** What a copy's process needs from a protocol: how to open, feed and close its sessions. */
 import * as v from 'valibot';
 import { Problem } from '../../base/problem.ts';
+import type { Channel } from '../../base/wire/network.ts';
+import type { Rpc, RpcHandler } from '../../base/wire/rpc.ts';
 import type { CopyHello } from '../../copy-api/copy-protocol.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import type { MailStore } from '../../store/mail-store.ts';
@@ -14,6 +16,8 @@ export interface ResumeState {
   readonly invited?: number;
   /** The front end starts compressing after the first response that carries this flag. */
   readonly compressed?: boolean;
+  /** The session ends here, and the front end resumes it in this storage group. No further input has been executed. */
+  readonly moveTo?: string;
 }
 
 /** A session's connection to its client, through the front end. */
@@ -36,6 +40,8 @@ export interface SessionLink<State = ResumeState> {
   readonly onRest: (rest: State) => void;
   /** 16 bytes that identify the client's connection across failovers. */
   readonly connectionId: Buffer;
+  /** Opens a channel for requests to the front end, once. Absent if the session stays within its storage group. */
+  readonly connect?: ((handlers: Readonly<Record<string, RpcHandler>>) => Promise<Rpc>) | undefined;
 }
 
 export interface Session {
@@ -50,6 +56,8 @@ export interface SessionProtocol {
   readonly front: Pick<FrontProtocol, 'service' | 'farewell'>;
   /** New sessions use this store. */
   serve?(store: MailStore | undefined): void;
+  /** Responds to the requests that a front end passes on from the user's session in another storage group. */
+  serveRequests?(channel: Channel, account: Account, onClose: () => void): void;
   /** `begun` resolves after the login response or the resume. Problem('Malformed') */
   open(link: SessionLink): { readonly session: Session; readonly begun: Promise<void> };
 }

@@ -48,6 +48,8 @@ export class CopyFinder implements ActiveCopySource {
   isDisabled: ((identity: string, addresses: readonly string[]) => Promise<boolean | undefined>) | undefined;
   /** Set by a hub, to pass the copy's requests about meetings on to other storage groups. */
   meetingRelay: MeetingRelay | undefined;
+  /** When the active copy last changed or was lost, on the monotonic clock. */
+  changedMs: number;
   readonly #options: CopyFinderOptions;
   readonly #peers = new Map<string, CopyPeer>();
   readonly #listeners = new Set<(active: ActiveCopy | undefined) => void>();
@@ -59,6 +61,7 @@ export class CopyFinder implements ActiveCopySource {
   constructor(options: CopyFinderOptions) {
     this.storageGroup = options.storageGroup;
     this.#options = options;
+    this.changedMs = options.clock.monotonicMs();
     this.setHosts(options.hosts);
   }
 
@@ -171,7 +174,8 @@ export class CopyFinder implements ActiveCopySource {
     const next = this.#best();
     if (sameCopy(next, this.#active)) return;
     this.#active = next;
-    const { storageGroup, logger } = this.#options;
+    const { storageGroup, logger, clock } = this.#options;
+    this.changedMs = clock.monotonicMs();
     logger.info({ storageGroup, host: next?.host ?? null, epoch: next?.epoch ?? null }, 'active copy changed');
     // A listener that is added during this loop gets only the next change.
     const listeners = [...this.#listeners];

@@ -220,7 +220,7 @@ function checkRole({ tree, role: userRole }: Call, role: string | null = null): 
 
 async function setPreferences({ account }: Call, folder: Folder, wanted: Partial<Settable>): Promise<void> {
   const { isSubscribed, sortOrder, role } = wanted;
-  await (isSubscribed ? account.subscribe(folder) : account.unsubscribe(account.nameOf(folder)));
+  await (isSubscribed ? account.subscribe(account.nameOf(folder)) : account.unsubscribe(account.nameOf(folder)));
   const values = [
     ...(sortOrder === undefined
       ? []

@@ -298,27 +298,31 @@ export class Account {
 
   /** Includes names whose folder no longer exists. */
   subscriptions(): readonly string[] {
-    return [...new Set(this.#store.subscriptions(this.mailboxId).map((name) => this.#currentName(name)))];
+    return [...new Set(this.#store.subscriptions(this.mailboxId).map((name) => this.currentName(name)))];
   }
 
   /** A subscription stores the owner's address at that time, which is an alias after the mailbox is renamed. */
-  #currentName(name: string): string {
+  currentName(name: string): string {
     const place = isOthers(name) ? placeOfName(this.#store, this.mailboxId, name) : undefined;
     const folder = place && this.#store.folderByName(place.mailboxId, place.name);
     return folder !== undefined && this.rightsIn(folder).includes('l') ? this.nameOf(folder) : name;
   }
 
-  async subscribe(folder: Folder): Promise<void> {
+  /** `name` is that of a listed folder, which may be in another storage group. */
+  async subscribe(name: string): Promise<void> {
     this.#refuseVisitor();
-    await this.#store.setSubscribed(this.mailboxId, this.nameOf(folder), true);
+    await this.#store.setSubscribed(this.mailboxId, name, true);
   }
 
-  async unsubscribe(name: string): Promise<void> {
+  /** `renamed` has what `currentName` gives in the other storage groups. */
+  async unsubscribe(name: string, renamed?: ReadonlyMap<string, string>): Promise<void> {
     this.#refuseVisitor();
     const normal = normaliseMailboxName(name);
     if (normal === undefined) return;
     const stored = isOthers(normal) ? this.#store.subscriptions(this.mailboxId) : [];
-    const former = stored.filter((each) => normaliseMailboxName(this.#currentName(each)) === normal);
+    const former = stored.filter(
+      (each) => normaliseMailboxName(renamed?.get(each) ?? this.currentName(each)) === normal,
+    );
     for (const each of new Set([normal, ...former])) await this.#store.setSubscribed(this.mailboxId, each, false);
   }
 

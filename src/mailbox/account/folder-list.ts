@@ -17,19 +17,35 @@ export interface ListedFolder {
    * The name has subfolders but no folder: that was deleted (RFC 3501 6.3.4), or the subfolders belong to other users.
    */
   readonly isOnlyName: boolean;
+  /** Set for a folder in another storage group. `folder` is then undefined. */
+  readonly elsewhere: FolderElsewhere | undefined;
+}
+
+interface FolderElsewhere {
+  readonly name: string;
+  /** What that storage group has reported about it, in the protocol's own form. */
+  readonly status: string;
+}
+
+/** What other storage groups share with the user. */
+export interface FoldersElsewhere {
+  readonly folders: readonly FolderElsewhere[];
+  /** The present name for each subscription that has another address of the folder's owner. */
+  readonly renamed: ReadonlyMap<string, string>;
 }
 
 /** Lists folders, subscribed names and their parents. INBOX is first, as users expect. */
-export function listFolders(account: Account): readonly ListedFolder[] {
+export function listFolders(account: Account, others?: FoldersElsewhere): readonly ListedFolder[] {
   const listed = account.folders();
-  const subscriptions = account.subscriptions();
+  const subscriptions = account.subscriptions().map((name) => others?.renamed.get(name) ?? name);
   // The maps are keyed by normalised name, and a later entry decides the spelling and the owner. So a folder overrides
   // a subscription, and the user's own folder overrides a shared one of the same name.
   const folders = new Map(listed.map((folder) => [normal(account.nameOf(folder)), folder]));
-  const names = new Map(subscriptions.flatMap(withParents));
+  const elsewhere = new Map(others?.folders.map((folder) => [normal(folder.name), folder]));
+  const names = new Map([...subscriptions, ...(others?.folders.map(({ name }) => name) ?? [])].flatMap(withParents));
   for (const folder of listed) for (const [key, name] of withParents(account.nameOf(folder))) names.set(key, name);
   const subscribed = new Set(subscriptions.map(normal));
-  const withChildren = new Set([...folders.keys()].flatMap(parentNames));
+  const withChildren = new Set([...folders.keys(), ...elsewhere.keys()].flatMap(parentNames));
   const aboveSubscribed = new Set([...subscribed].flatMap(parentNames));
   return [...names]
     .map(([key, name]) => ({
@@ -38,7 +54,8 @@ export function listFolders(account: Account): readonly ListedFolder[] {
       subscribed: subscribed.has(key),
       hasChildren: withChildren.has(key),
       hasSubscribedBelow: aboveSubscribed.has(key),
-      isOnlyName: withChildren.has(key) && !folders.has(key),
+      isOnlyName: withChildren.has(key) && !folders.has(key) && !elsewhere.has(key),
+      elsewhere: folders.has(key) ? undefined : elsewhere.get(key),
     }))
     .sort((a, b) => byName(a.name, b.name));
 }

@@ -7,6 +7,7 @@ import type { MailboxSettings } from '../../store/mailbox-state.ts';
 export type MailQueries = Pick<
   MailStore,
   | 'mailboxById'
+  | 'mailboxByAddress'
   | 'folderById'
   | 'uids'
   | 'keywords'

@@ -57,7 +57,7 @@ export function serveAccess({ host, network, clock, finder, random, logger }: Ac
 }
 
 /** Input that arrives during a pause is buffered, as in a socket. */
-function clientAt(channel: Channel, forward: (bytes: Buffer) => void): RelayedClient {
+export function clientAt(channel: Channel, forward: (bytes: Buffer) => void): RelayedClient {
   const unread: Buffer[] = [];
   let isPaused = true;
   const read = (): void => {

@@ -71,7 +71,8 @@ export function uidsOf(pairs: readonly UidPairs[], end: 'source' | 'target'): nu
   return pairs.flatMap((pair) => Array.from({ length: pair.count }, (_, index) => pair[end] + index));
 }
 
-function forgotten(): Problem {
+/** The error for a command that may or may not have been executed. */
+export function forgotten(): Problem {
   return new Problem(
     'CommandForgotten',
     'Cannot determine whether the command was executed: no record of it exists. Check the mailbox.',

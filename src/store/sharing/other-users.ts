@@ -30,6 +30,11 @@ export function placeOfName(
   return { mailboxId: mailbox.id, name: theirs };
 }
 
+/** The address in the name of another user's folder, whether or not a mailbox has it. */
+export function ownerInName(name: string): string | undefined {
+  return name.startsWith(PREFIX) ? name.slice(PREFIX.length).split(HIERARCHY_SEPARATOR, 1)[0] : undefined;
+}
+
 /** The folder's name as the owner of mailbox `ownId` sees it. */
 export function nameOfFolder(store: Pick<Queries, 'mailboxById'>, ownId: number, folder: FolderPlace): string {
   const mailbox = folder.mailboxId === ownId ? undefined : store.mailboxById(folder.mailboxId);

@@ -62,6 +62,8 @@ async function makeBeginning(): Promise<Beginning> {
 export class HostedGroup {
   readonly name: string;
   readonly copies: Copies;
+  /** The services beside mail, by name. */
+  readonly services = new Map<string, NonNullable<Copies['onOther']>>();
   readonly #clock: Clock;
   readonly #dav: DavService;
   readonly #random: SeededRandom;
@@ -77,6 +79,7 @@ export class HostedGroup {
     const turns = new SessionScheduler({ clock, sliceMs: 1, yieldTurn: async () => undefined });
     this.#dav = new DavService({ clock, logger: silentLogger, turns, site: { ...site, customers } });
     this.copies = new Copies(clock, new MemoryNetwork(), name, { site, dav: this.#dav });
+    this.copies.onOther = (hello, ...rest) => this.services.get(hello.service)?.(hello, ...rest);
     this.#clock = parts.clock;
     this.#random = new SeededRandom(parts.seed);
   }

@@ -4,15 +4,13 @@ import { present } from '../../../src/base/assert.ts';
 import { silentLogger as logger } from '../../../src/base/logger.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { Admission } from '../../../src/base/wire/admission.ts';
-import type { Network } from '../../../src/base/wire/network.ts';
-import { copyEndpoint } from '../../../src/copy-api/copy-protocol.ts';
+import { JMAP_SERVICE } from '../../../src/copy-api/copy-protocol.ts';
 import { serverCapabilities } from '../../../src/jmap/core/capabilities.ts';
 import { accountIdOf, type JmapUser } from '../../../src/jmap/core/protocol.ts';
 import { JmapFrontEnd, type JmapFrontEndOptions } from '../../../src/jmap/front/front-end.ts';
 import { JmapService } from '../../../src/jmap/jmap-service.ts';
 import type { Json } from '../../../src/jmap/testing/jmap-world.ts';
 import { SessionScheduler } from '../../../src/mailbox/account/session-scheduler.ts';
-import { HOSTS } from '../../../src/mailbox/testing/copies.ts';
 import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
 import type { World } from './world.ts';
 
@@ -30,24 +28,17 @@ export class JmapAccess {
     const turns = new SessionScheduler({ clock, sliceMs: 1, yieldTurn: async () => undefined });
     const ports = { clock, random: new SeededRandom(4), logger, turns, searchReader: searchHere };
     for (const group of groups)
-      group.copies.onOther = (_hello, channel) => {
+      group.services.set(JMAP_SERVICE, (_hello, channel) => {
         const service = new JmapService(ports);
         service.serve(group.store);
         service.join(channel);
-      };
-    // Each storage group has a network of its own.
-    const connect: Network['connect'] = (endpoint, timeoutMs) => {
-      const group = groups.find(({ name }) =>
-        HOSTS.some((host) => JSON.stringify(copyEndpoint(host, name)) === JSON.stringify(endpoint)),
-      );
-      return present(group, 'The endpoint is a copy').copies.network.host(ACCESS).connect(endpoint, timeoutMs);
-    };
+      });
     this.#world = world;
     this.#front = new JmapFrontEnd({
       ...ports,
       finders,
       admission: new Admission(ports.clock),
-      network: { connect } as Network,
+      network: world.networkOf(ACCESS),
     });
   }
 

@@ -3,15 +3,19 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Row } from '../../../src/admin/command.ts';
 import { execute } from '../../../src/admin/registry.ts';
+import { present } from '../../../src/base/assert.ts';
 import { backgroundLimits } from '../../../src/base/async/background-runner.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { ManualClock } from '../../../src/base/testing/manual-clock.ts';
+import type { Network } from '../../../src/base/wire/network.ts';
 import { customersOf } from '../../../src/cluster/register/configuration/customers.ts';
+import { copyEndpoint } from '../../../src/copy-api/copy-protocol.ts';
 import { settingsMethods } from '../../../src/copy-api/mailflow/settings-methods.ts';
 import { DavClient } from '../../../src/dav/front/dav-client.ts';
 import type { LoginResult } from '../../../src/directory/login/login-result.ts';
 import { Account } from '../../../src/mailbox/account/account.ts';
 import { SessionScheduler } from '../../../src/mailbox/account/session-scheduler.ts';
+import { HOSTS } from '../../../src/mailbox/testing/copies.ts';
 import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
 import type { HubOptions } from '../../../src/transport/hub.ts';
 import { Cluster } from './cluster.ts';
@@ -96,6 +100,15 @@ export class World {
   async failOver(storageGroup: string): Promise<void> {
     await this.finish(this.cluster.hosted(storageGroup).failOver());
     await this.#pass(ROUND_MS);
+  }
+
+  /** How a host reaches the copies. Each storage group has a network of its own. */
+  networkOf(host: string): Network {
+    const connect: Network['connect'] = (endpoint, timeoutMs) => {
+      const group = this.groups.find(({ name }) => HOSTS.some((each) => copyEndpoint(each, name) === endpoint));
+      return present(group, 'The endpoint is a copy').copies.network.host(host).connect(endpoint, timeoutMs);
+    };
+    return { connect } as Network;
   }
 
   /** What an IMAP session of this login works with. */

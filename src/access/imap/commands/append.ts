@@ -4,13 +4,16 @@
  * Migration tools upload whole archives, and stop for good at the first refusal. So malformed messages are accepted,
  * and repaired only if they could not be sent otherwise (mail/message/repaired-content.ts).
  */
+import { partOf, piecesOf } from '../../../base/pieces.ts';
 import { isProblem } from '../../../base/problem.ts';
 import { parseInternalDate, parseMessageDate } from '../../../mail/internal-date.ts';
 import { refuseReplayed } from '../../../store/idempotency/command-history.ts';
-import type { MessagePlace, NewMessage } from '../../../store/mail-types.ts';
+import type { AppendResult, MessagePlace, NewMessage } from '../../../store/mail-types.ts';
 import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
+import { removeMessages } from '../filing.ts';
+import type { RemoteFolder } from '../remote/remote-folders.ts';
 import type { SessionContext } from '../session-context.ts';
 import { printUids } from '../syntax/copy-uid.ts';
 import { existingFolder, orTryCreate, readFolderName } from '../syntax/folder-name.ts';
@@ -19,7 +22,7 @@ import { UploadedContents } from '../uploaded-contents.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { ImapSyntaxError, type PieceRange } from '../wire/token.ts';
 
-interface GivenMessage extends Flags {
+export interface GivenMessage extends Flags {
   readonly dateMs: number | undefined;
   readonly content: Buffer | PieceRange;
   readonly isBinary: boolean;
@@ -66,21 +69,57 @@ export async function appendTo(
   messages: readonly GivenMessage[],
   replaced?: MessagePlace,
 ): Promise<Completion> {
-  const folder = existingFolder(session, name, { needs: 'i', orElse: 'TRYCREATE' });
-  // An empty literal is how a client cancels the command (RFC 3502 4).
+  const place = await session.remote.placeOf(name);
+  const { uidValidity, uids } = await (place === undefined
+    ? storeMessages(session, name, messages, replaced)
+    : storeRemotely(session, { ...place, name }, messages, replaced));
+  // Without APPENDUID, the client searches for the message itself (RFC 4315 3).
+  return uids.length === 0 ? {} : { code: `APPENDUID ${uidValidity} ${printUids(uids)}` };
+}
+
+/** An empty literal is how a client cancels the command (RFC 3502 4). */
+function refuseEmpty(messages: readonly GivenMessage[]): void {
   if (messages.some(({ content }) => Buffer.isBuffer(content) && content.length === 0))
     throw new CommandRefused(undefined, 'The message is empty');
+}
+
+async function storeRemotely(
+  session: SessionContext,
+  target: RemoteFolder,
+  messages: readonly GivenMessage[],
+  replaced: MessagePlace | undefined,
+): Promise<AppendResult> {
+  const { account, upload, remote, once } = session;
+  refuseEmpty(messages);
+  if (replaced !== undefined) account.demand(replaced.folder, 'te');
+  const outgoing = messages.map(({ content, ...rest }) => {
+    const bytes = Buffer.isBuffer(content) ? piecesOf(content) : partOf(upload.completed(), content.start, content.end);
+    return { ...rest, bytes };
+  });
+  const result = await remote.append(target, outgoing, once);
+  if (replaced !== undefined) await removeMessages(session, [replaced.uid]);
+  return result;
+}
+
+/** Appends to a folder of this storage group. */
+export async function storeMessages(
+  session: SessionContext,
+  name: string,
+  messages: readonly GivenMessage[],
+  replaced?: MessagePlace,
+): Promise<AppendResult> {
+  const folder = existingFolder(session, name, { needs: 'i', orElse: 'TRYCREATE' });
+  refuseEmpty(messages);
   let contents: UploadedContents | undefined;
   try {
-    const { uidValidity, uids } = await session.upload.withFile(async (file) => {
+    const result = await session.upload.withFile(async (file) => {
       contents = new UploadedContents(file, session.slice.step);
       const fit: NewMessage[] = [];
       for (const message of messages) fit.push(await toNewMessage(session, message, contents));
       return orTryCreate(session.account.append(folder, fit, session.once, replaced));
     });
-    session.selected?.recordOwnChange(folder, uids);
-    // Without APPENDUID, the client searches for the message itself (RFC 4315 3).
-    return uids.length === 0 ? {} : { code: `APPENDUID ${uidValidity} ${printUids(uids)}` };
+    session.selected?.recordOwnChange(folder, result.uids);
+    return result;
   } catch (error) {
     // NO promises that the messages never appear, but the previous copy may have had the space to store them.
     if ((contents?.hasFailed ?? true) && isProblem(error)) refuseReplayed(session.once);

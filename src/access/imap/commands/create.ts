@@ -29,6 +29,7 @@ function useOf(wanted: readonly string[]): SpecialUse | undefined {
 export const create = defineCommand({
   name: 'CREATE',
   parse: (args) => ({ name: readFolderName(args), uses: readUses(args) }),
+  folderName: ({ name }) => name,
   run: async (session, { name, uses }) => {
     const asked = newFolderName(name);
     const folder = await session.account.createFolder(spellingToKeep(session, asked), session.once, useOf(uses));

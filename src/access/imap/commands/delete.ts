@@ -5,6 +5,7 @@ import { existingFolder, readFolderName } from '../syntax/folder-name.ts';
 export const deleteFolder = defineCommand({
   name: 'DELETE',
   parse: readFolderName,
+  folderName: (name) => name,
   run: async (session, name) => {
     const folder = existingFolder(session, name, { needs: 'x' });
     const { selected } = session;

@@ -7,5 +7,6 @@ export const examine = defineCommand({
   name: 'EXAMINE',
   announcement: 'nothing',
   parse: readSelectArguments,
+  folderName: ({ name }) => name,
   run: (session, request) => selectFolder(session, request, true),
 });

@@ -100,4 +100,4 @@ function printValue(out: Output, value: Buffer): void {
   out.bytes(value);
 }
 
-export const getMetadata = defineCommand({ name: 'GETMETADATA', parse, run });
+export const getMetadata = defineCommand({ name: 'GETMETADATA', parse, folderName: ({ name }) => name, run });

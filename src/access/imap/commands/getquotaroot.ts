@@ -7,6 +7,7 @@ import { astring, line } from '../wire/print.ts';
 export const getQuotaRoot = defineCommand({
   name: 'GETQUOTAROOT',
   parse: readFolderName,
+  folderName: (name) => name,
   run: (session, name) => {
     const { mailboxId } = existingFolder(session, name, { needs: 'r' });
     const root = quotaRootOf(session, mailboxId);

@@ -6,10 +6,11 @@ import { compileListPattern } from '../../../mail/list-pattern.ts';
 import { parentNames } from '../../../mail/mailbox-name.ts';
 import { type ListedFolder, listFolders } from '../../../mailbox/account/folder-list.ts';
 import type { SessionLimits } from '../../limits.ts';
-import { type Completion, defineCommand } from '../command.ts';
+import { type Completion, defineCommand, ownMailbox } from '../command.ts';
+import { enableCondstore } from '../selected-folder.ts';
 import type { SessionContext } from '../session-context.ts';
 import { printStatus, readStatusItems } from '../status-items.ts';
-import { decodeName, printListed, specialUseOf } from '../syntax/folder-name.ts';
+import { decodeName, mayMatchOthers, printListed, specialUseOf } from '../syntax/folder-name.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { ImapSyntaxError } from '../wire/token.ts';
 
@@ -70,7 +71,10 @@ async function run(session: SessionContext, args: ListArguments): Promise<Comple
   const patterns = args.patterns.map(compileListPattern);
   const fitting: ListedFolder[] = [];
   const aboveLeftOut = new Set<string>();
-  for (const listed of listFolders(session.account)) {
+  // No special use of another user's folder is shown, so such a list needs no other storage group.
+  const needsOthers = !args.select.has('SPECIAL-USE') && args.patterns.some(mayMatchOthers);
+  const others = needsOthers ? await session.remote.list(args.status) : undefined;
+  for (const listed of listFolders(session.account, others)) {
     if (patterns.some((fits) => fits(listed.name))) fitting.push(listed);
     else if (args.select.has('RECURSIVEMATCH') && isSelected(listed, args, session))
       for (const name of parentNames(listed.name.normalize('NFC'))) aboveLeftOut.add(name);
@@ -87,12 +91,12 @@ async function run(session: SessionContext, args: ListArguments): Promise<Comple
 }
 
 function isSelected(
-  { folder, subscribed, isOnlyName }: ListedFolder,
+  { folder, subscribed, isOnlyName, elsewhere }: ListedFolder,
   { select }: ListArguments,
   session: SessionContext,
 ): boolean {
   if (select.has('SPECIAL-USE') && specialUseOf(session, folder) === null) return false;
-  return select.has('SUBSCRIBED') ? subscribed : folder !== undefined || isOnlyName;
+  return select.has('SUBSCRIBED') ? subscribed : (folder ?? elsewhere) !== undefined || isOnlyName;
 }
 
 function print(session: SessionContext, listed: ListedFolder, args: ListArguments): void {
@@ -101,11 +105,14 @@ function print(session: SessionContext, listed: ListedFolder, args: ListArgument
   session.out.text(`${printListed(session, 'LIST', attributesOf(listed, args, session), listed.name)}${info}\r\n`);
   if (args.status.length > 0 && listed.folder !== undefined && session.account.rightsIn(listed.folder).includes('r')) {
     session.out.text(printStatus(session, listed.folder, args.status));
+  } else if (listed.elsewhere?.status) {
+    if (args.status.includes('HIGHESTMODSEQ')) enableCondstore(session);
+    session.out.text(listed.elsewhere.status);
   }
 }
 
 function attributesOf(listed: ListedFolder, { select, returns }: ListArguments, session: SessionContext): string[] {
-  const attributes = [listed.isOnlyName ? '\\Noselect' : listed.folder === undefined ? '\\NonExistent' : ''];
+  const attributes = [listed.isOnlyName ? '\\Noselect' : (listed.folder ?? listed.elsewhere) ? '' : '\\NonExistent'];
   attributes.push(listed.hasChildren ? '\\HasChildren' : '\\HasNoChildren');
   attributes.push(specialUseOf(session, listed.folder) ?? '');
   const tellsSubscription = select.has('SUBSCRIBED') || returns.has('SUBSCRIBED');
@@ -113,4 +120,4 @@ function attributesOf(listed: ListedFolder, { select, returns }: ListArguments, 
   return attributes.filter(Boolean);
 }
 
-export const list = defineCommand({ name: 'LIST', parse, run });
+export const list = defineCommand({ name: 'LIST', parse, folderName: ownMailbox, run });

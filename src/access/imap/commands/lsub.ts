@@ -3,15 +3,17 @@
  * shown as \Noselect, so that the client can descend into it.
  */
 import { compileListPattern } from '../../../mail/list-pattern.ts';
+import { isOthers } from '../../../mail/mailbox-name.ts';
 import { listFolders } from '../../../mailbox/account/folder-list.ts';
-import { type Completion, defineCommand } from '../command.ts';
+import { type Completion, defineCommand, ownMailbox } from '../command.ts';
 import type { SessionContext } from '../session-context.ts';
 import { decodeName, printListed } from '../syntax/folder-name.ts';
 
 async function run(session: SessionContext, pattern: string): Promise<Completion> {
   const fits = compileListPattern(pattern);
   const showsAbove = pattern.endsWith('%');
-  for (const { name, subscribed, hasSubscribedBelow } of listFolders(session.account)) {
+  const others = session.account.subscriptions().some(isOthers) ? await session.remote.list() : undefined;
+  for (const { name, subscribed, hasSubscribedBelow } of listFolders(session.account, others)) {
     if ((subscribed || (showsAbove && hasSubscribedBelow)) && fits(name)) {
       session.out.text(`${printListed(session, 'LSUB', subscribed ? [] : ['\\Noselect'], name)}\r\n`);
     }
@@ -24,5 +26,6 @@ async function run(session: SessionContext, pattern: string): Promise<Completion
 export const lsub = defineCommand({
   name: 'LSUB',
   parse: (args) => decodeName(args, args.astring()) + decodeName(args, args.listPattern()),
+  folderName: ownMailbox,
   run,
 });

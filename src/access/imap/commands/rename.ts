@@ -5,6 +5,7 @@ import { decodedName, newFolderName, readFolderName, sendRespelled, spellingToKe
 export const rename = defineCommand({
   name: 'RENAME',
   parse: (args) => ({ from: readFolderName(args), to: readFolderName(args) }),
+  folderName: ({ from }) => from,
   run: async (session, { from, to }) => {
     await session.account.renameFolder(decodedName(from), spellingToKeep(session, newFolderName(to)), session.once);
     sendRespelled(session, newFolderName(to));

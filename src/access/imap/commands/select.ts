@@ -7,5 +7,6 @@ export const select = defineCommand({
   name: 'SELECT',
   announcement: 'nothing',
   parse: readSelectArguments,
+  folderName: ({ name }) => name,
   run: (session, request) => selectFolder(session, request, false),
 });

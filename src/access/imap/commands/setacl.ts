@@ -12,7 +12,7 @@ async function change(
   identifier: string,
   wanted: RightsChange,
 ): Promise<Completion> {
-  const grantee = granteeOf(session, folder, identifier);
+  const grantee = await granteeOf(session, folder, identifier);
   const before = session.account.grants(folder).find(({ guid }) => guid === grantee.guid)?.rights ?? '';
   await session.account.setRights(folder, { ...grantee, rights: changedRights(before, wanted) });
   return {};
@@ -21,6 +21,7 @@ async function change(
 export const setAcl = defineCommand({
   name: 'SETACL',
   parse: (args) => ({ name: readFolderName(args), identifier: args.astring(), wanted: parseRights(args.astring()) }),
+  folderName: ({ name }) => name,
   run: (session, { name, identifier, wanted }) =>
     change(session, existingFolder(session, name, { needs: 'a' }), identifier, wanted),
 });
@@ -28,6 +29,7 @@ export const setAcl = defineCommand({
 export const deleteAcl = defineCommand({
   name: 'DELETEACL',
   parse: (args) => ({ name: readFolderName(args), identifier: args.astring() }),
+  folderName: ({ name }) => name,
   run: (session, { name, identifier }) =>
     change(session, existingFolder(session, name, { needs: 'a' }), identifier, { operation: 'replace', rights: '' }),
 });

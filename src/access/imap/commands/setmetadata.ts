@@ -34,4 +34,4 @@ async function run(session: SessionContext, { name, values }: MetadataChange): P
   return {};
 }
 
-export const setMetadata = defineCommand({ name: 'SETMETADATA', parse, run });
+export const setMetadata = defineCommand({ name: 'SETMETADATA', parse, folderName: ({ name }) => name, run });

@@ -6,6 +6,7 @@ import { existingFolder, readFolderName } from '../syntax/folder-name.ts';
 export const status = defineCommand({
   name: 'STATUS',
   parse: (args) => ({ name: readFolderName(args), items: readStatusItems(args) }),
+  folderName: ({ name }) => name,
   run: (session, { name, items }) => {
     session.out.text(printStatus(session, existingFolder(session, name, { needs: 'r' }), items));
     return {};

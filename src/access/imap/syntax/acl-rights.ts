@@ -46,21 +46,32 @@ export function printRights(rights: string): string {
 
 const BY_GUID = 'inactive:';
 
-/** `anyone`, a user or group of this storage group by its address, or an entry of the folder by `identifierOf`. */
-export function granteeOf(session: SessionContext, folder: Folder, identifier: string): Grantee {
-  const { account } = session;
-  if (identifier === 'anyone') return EVERYONE;
-  const grantee = identifier.startsWith(BY_GUID)
-    ? account.grants(folder).find(({ guid }) => identifier.startsWith(guid, BY_GUID.length))
-    : account.findGrantee(identifier);
-  // Negative rights are optional (RFC 4314 2), and are not supported.
-  if (grantee === undefined || identifier.startsWith('-') || !account.mayGrantTo(folder, grantee))
+/** `anyone`, a user or group by its address, or an entry of the folder by `identifiersOf`. */
+export async function granteeOf(session: SessionContext, folder: Folder, identifier: string): Promise<Grantee> {
+  const grantee = await named(session, folder, identifier);
+  if (grantee === undefined || !session.account.mayGrantTo(folder, grantee))
     throw new CommandRefused('CANNOT', 'No such identifier');
   return grantee;
 }
 
-/** A stored address is not shown bare: a client that saves the list again would grant the rights to its next owner. */
-export function identifierOf(session: SessionContext, { guid, address }: Grantee): string {
-  if (guid === EVERYONE.guid) return 'anyone';
-  return session.account.findGrantee(address)?.guid === guid ? address : `${BY_GUID}${guid}`;
+async function named({ account, remote }: SessionContext, folder: Folder, identifier: string) {
+  if (identifier === 'anyone') return EVERYONE;
+  // Negative rights are optional (RFC 4314 2), and are not supported.
+  if (identifier.startsWith('-')) return undefined;
+  if (identifier.startsWith(BY_GUID))
+    return account.grants(folder).find(({ guid }) => identifier.startsWith(guid, BY_GUID.length));
+  return account.findGrantee(identifier) ?? (await remote.identify(identifier));
+}
+
+/**
+ * The identifier of each grantee, by GUID. A stored address is shown only while the grantee has it: a client that saves
+ * the list again would otherwise grant the rights to its next owner.
+ */
+export async function identifiersOf({ account, remote }: SessionContext, grantees: readonly Grantee[]) {
+  const isHere = ({ guid, address }: Grantee): boolean => account.findGrantee(address)?.guid === guid;
+  const known = new Map(grantees.filter(isHere).map(({ guid, address }) => [guid, address]));
+  known.set(EVERYONE.guid, 'anyone');
+  const others = grantees.flatMap(({ guid, address }) => (known.has(guid) ? [] : { guid, address }));
+  for (const { guid, address } of await remote.find(others)) known.set(guid, address);
+  return (guid: string): string => known.get(guid) ?? `${BY_GUID}${guid}`;
 }

@@ -1,6 +1,13 @@
 /** Converts folder names between the wire and the store: modified UTF-7 (RFC 3501 5.1.3), or UTF-8 (RFC 9755 3). */
 import { isProblem } from '../../../base/problem.ts';
-import { decodeModifiedUtf7, encodeModifiedUtf7, isAscii, writtenMailboxName } from '../../../mail/mailbox-name.ts';
+import {
+  decodeModifiedUtf7,
+  encodeModifiedUtf7,
+  isAscii,
+  isOthers,
+  OTHER_USERS,
+  writtenMailboxName,
+} from '../../../mail/mailbox-name.ts';
 import type { Folder, SpecialUse } from '../../../store/mail-types.ts';
 import { CommandRefused } from '../errors.ts';
 import type { SessionServices } from '../session-services.ts';
@@ -25,6 +32,12 @@ export function decodeName({ hasUtf8Names }: ArgumentReader, name: string): stri
 
 function withAdvice(text: string, name: string): string {
   return name === UNDECODED ? `${text}: write the name in modified UTF-7, where & is &-` : text;
+}
+
+/** Judges by the part of a LIST pattern before its first wildcard. */
+export function mayMatchOthers(pattern: string): boolean {
+  const [start = ''] = pattern.split(/[*%]/, 1);
+  return isOthers(start) || (start !== pattern && OTHER_USERS.startsWith(start));
 }
 
 /** `name` must be a valid folder name. */
