@@ -60,4 +60,6 @@ export const neededLevel = {
   // [Suspended access](docs/guide/suspended-access.md), and mail that is held after a revocation. Below: a copy of the
   // last release keeps these marks, but ignores them while it is active.
   suspendedAccess: 10,
+  // [Read marks for each user](docs/guide/read-marks.md). Below: `-PerUserReadStateEnabled` is refused.
+  readMarks: 10,
 };

@@ -89,7 +89,12 @@ function contextOf(
   role: AccountContext['role'],
 ): AccountContext {
   const mailboxId = role === 'grantee' ? liveMailbox(store, user.guid).id : mailbox.id;
-  const account = new Account({ ...ports, store, mailboxId, isDelegate: role === 'delegate' });
+  const account = new Account({
+    ...ports,
+    store,
+    mailboxId,
+    ...(role === 'delegate' && { isDelegate: true, delegateGuid: user.guid }),
+  });
   account.slice.begin();
   const context: AccountContext = {
     accountId: accountIdOf(mailbox),

@@ -1,4 +1,5 @@
 /** The settings of one mailbox (Set-Mailbox). They are stored in its storage group's log, and move with it. */
+import { neededLevel } from '../base/format-levels.ts';
 import { DAY_MS } from '../base/units.ts';
 import { type Settings, UNLIMITED } from './setting.ts';
 
@@ -89,6 +90,14 @@ export const mailboxSettings = {
   },
   ...addressListSettings,
   ...sentCopySettings,
+  hasPrivateReadMarks: {
+    name: 'PerUserReadStateEnabled',
+    kind: 'truth',
+    byDefault: false,
+    level: neededLevel.readMarks,
+    description:
+      'Whether each user who opens the mailbox has her own read marks. When it is turned off, mail that anybody has read becomes read for all.',
+  },
   externalRedirect: {
     name: 'ExternalRedirect',
     kind: 'word',
@@ -150,6 +159,8 @@ export interface InternalSettings {
   readonly senderLists: { readonly blocked: readonly string[]; readonly allowed: readonly string[] };
   /** Canonical and sorted (store/recipients/accounts/directory-aliases.ts). */
   readonly directoryAliases: readonly string[];
+  /** The users who have read marks of their own, in the order of their first (mail/read-marks.ts). */
+  readonly markReaders: { readonly tag: string; readonly guids: readonly string[] };
   /** See store/mailbox-settings/plan-publications.ts. */
   readonly publications: readonly Publication[];
   /** See store/recipients/accounts/suspensions.ts. */

@@ -146,6 +146,9 @@ export const MAX_MAILBOX_TEXT_BYTES = 4 * KIB;
 /** For work on all mailboxes, with a few statements for each: a turn takes a few milliseconds. */
 export const MAILBOXES_PER_TURN = 100;
 
+/** Mailboxes and their readers, counted together, whose lists of readers are cached. */
+export const CACHED_READERS = 200_000;
+
 /** Folders of which the keywords in use are remembered. */
 export const FOLDERS_WITH_KNOWN_KEYWORDS = 10_000;
 

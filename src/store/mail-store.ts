@@ -52,6 +52,7 @@ import type { StoredMessages } from './messages/stored-messages.ts';
 import type { ArrivingMailboxes } from './moves/arriving-mailboxes.ts';
 import type { DepartingMailboxes } from './moves/departing-mailboxes.ts';
 import type { Outbox } from './outbox/outbox.ts';
+import type { ReadMarks } from './read-marks/read-marks.ts';
 import type { Recipients } from './recipients/recipients.ts';
 import type { DeletedObjects } from './retention/deleted-objects.ts';
 import type { Erasure } from './retention/erasure.ts';
@@ -77,6 +78,7 @@ export interface MailStore {
   readonly data: MailboxData;
   readonly scripts: Scripts;
   readonly recentMarks: Pick<RecentMarks, 'begin' | 'untoldFrom' | 'note'>;
+  readonly readMarks: ReadMarks;
   readonly messageIdentities: Pick<MessageIdentities, 'of'>;
   readonly emailIndex: EmailIndex;
   /** The UIDs and POP3 ids of mail that was imported from another server. */

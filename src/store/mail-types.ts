@@ -2,6 +2,7 @@
 
 import type { CollectionName } from '../mail/collection-names.ts';
 import type { MessageStructure } from '../mail/message/mime.ts';
+import type { ReaderSet } from '../mail/read-marks.ts';
 import type { Delivery } from '../mail/transit/delivery.ts';
 
 export interface Mailbox {
@@ -27,6 +28,7 @@ export interface Folder {
   readonly uidNext: number;
   readonly highestModseq: number;
   readonly messageCount: number;
+  /** The messages that nobody has read. `AccountMessages.counted` gives one user's number. */
   readonly unseenCount: number;
   readonly sizeBytes: number;
   readonly subscribed: boolean;
@@ -76,6 +78,8 @@ export interface KeptStructure {
 export interface FlagMask {
   readonly flags: number;
   readonly keywords: boolean;
+  /** The GUID of the user whose \Seen is meant, in a mailbox with read marks for each user (mail/read-marks.ts). */
+  readonly readerGuid?: string | undefined;
 }
 
 export interface FlagChange {
@@ -93,7 +97,14 @@ export interface FlagChange {
 /** What one record changed in a folder. Listeners receive it right after the record is applied. */
 export type FolderEvent =
   | { readonly type: 'added'; readonly folderId: number; readonly uids: readonly number[]; readonly lsn: number }
-  | { readonly type: 'flags'; readonly folderId: number; readonly uids: readonly number[]; readonly lsn: number }
+  | {
+      readonly type: 'flags';
+      readonly folderId: number;
+      readonly uids: readonly number[];
+      readonly lsn: number;
+      /** Set if the change concerns only the read marks of these users. */
+      readonly readers?: ReaderSet;
+    }
   | { readonly type: 'expunged'; readonly folderId: number; readonly uids: readonly number[]; readonly lsn: number }
   /** `invalidated`: the folder has a new UIDVALIDITY. */
   | { readonly type: 'deleted' | 'renamed' | 'invalidated'; readonly folderId: number; readonly lsn: number };

@@ -8,6 +8,7 @@ import type { Problem } from '../base/problem.ts';
 import { addressKeys } from '../mail/address.ts';
 import { FLAG_DELETED } from '../mail/flags.ts';
 import { isAscii } from '../mail/mailbox-name.ts';
+import { MARKS_CHARACTER } from '../mail/read-marks.ts';
 import { BodyBlock } from './bodies/body-block.ts';
 import { Contents, nextBodyId, type StoredBody } from './bodies/contents.ts';
 import { placeOf } from './bodies/pack-entry.ts';
@@ -80,7 +81,9 @@ const SQL = {
   hasRemovals: 'SELECT 1 FROM tombstone WHERE folder = ? LIMIT 1',
   firstUids: uidList('folder = ?', 'LIMIT +?'),
   sizeBetween: 'SELECT cast(total(size_bytes) AS INTEGER) FROM message WHERE folder = ? AND uid BETWEEN ? AND ?',
-  keywords: 'SELECT DISTINCT keywords FROM message WHERE folder = ? AND keywords IS NOT NULL',
+  // Read marks come last, and would make nearly all rows distinct.
+  keywords: `SELECT DISTINCT substr(keywords, 1, instr(keywords || char(${MARKS_CHARACTER}), char(${MARKS_CHARACTER})) - 1)
+        FROM message WHERE folder = ? AND keywords IS NOT NULL`,
   message: `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid = ?`,
   messages: `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid LIMIT +?`,
   changedMessages: `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid > ? AND (modseq > ? OR uid >= ?) ORDER BY uid LIMIT +?`,
@@ -351,7 +354,7 @@ export class Queries {
   /** The result may contain duplicates. */
   keywords(folderId: number): string[] {
     const rows = this.#sql.keywords.all(folderId) as unknown as readonly Row[];
-    return rows.flatMap((row) => String(row[0]).split(' '));
+    return rows.flatMap((row) => String(row[0]).split(' ')).filter((keyword) => keyword !== '');
   }
 
   message(folderId: number, uid: number): MessageRow | undefined {

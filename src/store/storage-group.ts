@@ -87,6 +87,8 @@ import { QuotaWarnings } from './notices/quota-warnings.ts';
 import { type Outbox, StoredOutbox } from './outbox/outbox.ts';
 import type { PlanContext } from './plan-context.ts';
 import { Queries } from './queries.ts';
+import { MarkMerger } from './read-marks/mark-merger.ts';
+import { ReadMarks } from './read-marks/read-marks.ts';
 import { refuseExpected } from './recipients/address-claims.ts';
 import { type Recipients, StoredRecipients } from './recipients/recipients.ts';
 import { StoredDeletedItems } from './retention/deleted-items.ts';
@@ -123,6 +125,8 @@ export class StorageGroup implements MailStore {
   readonly temporary: TemporaryData;
   readonly scripts: StoredScripts;
   readonly recentMarks: RecentMarks;
+  readonly readMarks: ReadMarks;
+  readonly markMerger: MarkMerger;
   readonly quotaWarnings: QuotaWarnings;
   readonly messageIdentities: MessageIdentities;
   readonly emailIndex: EmailIndex;
@@ -171,6 +175,7 @@ export class StorageGroup implements MailStore {
     this.stored = new StoredMessages(this.#queries, packs);
     this.#listeners = new Listeners(logger, database.appliedLsn, (event) => {
       this.stored.note(event);
+      this.readMarks.unseen.note(event);
       this.emailIndex.noteEvent(event);
     });
     this.#mailboxState = new MailboxStateQueries(database);
@@ -195,6 +200,8 @@ export class StorageGroup implements MailStore {
     this.temporary = new TemporaryData(port, clock);
     this.scripts = new StoredScripts(port);
     this.recentMarks = new RecentMarks(port);
+    this.readMarks = new ReadMarks(port, this.#queries, this.stored, random);
+    this.markMerger = new MarkMerger(port, () => this.background.wake());
     this.quotaWarnings = new QuotaWarnings(port, clock);
     this.messageIdentities = new MessageIdentities(port, packs);
     this.emailIndex = new EmailIndex({ ...options, port, queries: this.#queries, store: this });
@@ -447,6 +454,7 @@ export class StorageGroup implements MailStore {
     this.#plain.note(facts);
     this.scripts.note(facts);
     this.#lastChanges.note(facts, lsn);
+    this.markMerger.note(facts);
     this.submissions.note(facts);
     this.pendingMessages.note(facts);
     this.meetingChecks.note(facts);

@@ -222,3 +222,27 @@ test('IMAP across storage groups: NOTIFY watches own folders, and the session le
   assert.match((await anna.ask(notify)).line, /NO \[NOTIFICATIONOVERFLOW\]/);
   await anna.ok('NOTIFY SET (selected (MessageNew MessageExpunge))');
 });
+
+test('IMAP across storage groups: read marks for each user: a reader keeps hers through copies, failovers and moves', async (t) => {
+  const { world, anna, boss, run, logIn } = await start(t, 'lr');
+  await run('Set-Mailbox', { Identity: BOSS, PerUserReadStateEnabled: true });
+  await boss.ok(`APPEND Travel (\\Seen) ${literal('Hotel')}`);
+  await anna.ok(`SELECT ${TRAVEL}`);
+  await anna.ok('FETCH 1 (BODY[])');
+  await anna.ok('COPY 1:2 INBOX');
+  assert.match((await anna.others('LIST "" * RETURN (STATUS (UNSEEN))')).join(), /UNSEEN 1/);
+  const unseen = async (user: string, folder: string) => {
+    const { ok } = await logIn(user);
+    await ok(`EXAMINE ${folder}`);
+    return linesOf(await ok('SEARCH UNSEEN')).join();
+  };
+  assert.equal(await unseen(ANNA, 'INBOX'), '* SEARCH 2');
+  for (const event of [
+    () => world.failOver(THERE),
+    () => run('Move-Mailbox', { Identity: [BOSS], TargetDatabase: HERE, Force: true }),
+    () => run('Move-Mailbox', { Identity: [ANNA], TargetDatabase: THERE, Force: true }),
+  ]) {
+    await event();
+    assert.deepEqual([await unseen(ANNA, TRAVEL), await unseen(BOSS, 'Travel')], ['* SEARCH 2', '* SEARCH 1']);
+  }
+});

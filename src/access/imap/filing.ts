@@ -43,7 +43,7 @@ async function fileRemotely(
   // The other copy may keep only what is committed here.
   await session.account.settled();
   for (const [index, batch] of batches.entries()) {
-    const rows = batch.flatMap((uid) => session.store.message(folder.id, uid) ?? []);
+    const rows = batch.flatMap((uid) => session.account.messages.row(folder.id, uid) ?? []);
     const sent = rows.map(({ uid }) => uid);
     const messages = rows.map((row) => outgoing(session, folder, row));
     const appended = await session.remote
@@ -81,13 +81,13 @@ function keyOf({ once }: SessionContext, uids: readonly number[]) {
 }
 
 /** There is always one batch, so that the other copy checks the folder even if no message is left. */
-async function batchesOf({ store, slice, limits }: SessionContext, folder: Folder, uids: Uint32Array) {
+async function batchesOf({ account, slice, limits }: SessionContext, folder: Folder, uids: Uint32Array) {
   let batch: number[] = [];
   let batchBytes = 0;
   const all = { batches: [batch], messages: 0, sizeBytes: 0 };
   for (const uid of uids) {
     if (slice.isOver()) await slice.step();
-    const sizeBytes = store.message(folder.id, uid)?.sizeBytes;
+    const sizeBytes = account.messages.row(folder.id, uid)?.sizeBytes;
     if (sizeBytes === undefined) continue;
     const isFull = batch.length >= limits.appendMessages || batchBytes + sizeBytes > remoteLimits.batchBytes;
     if (isFull && batch.length > 0) {
@@ -102,11 +102,11 @@ async function batchesOf({ store, slice, limits }: SessionContext, folder: Folde
   return all;
 }
 
-function outgoing({ store, slice }: SessionContext, folder: Folder, row: MessageRow): OutgoingMessage {
+function outgoing({ account, store, slice }: SessionContext, folder: Folder, row: MessageRow): OutgoingMessage {
   const { flags, keywords, internalDateMs: dateMs, sizeBytes } = row;
   const read = async (offset: number, length: number): Promise<Buffer> => {
     if (slice.isOver()) await slice.step();
-    if (store.message(folder.id, row.uid) === undefined)
+    if (account.messages.row(folder.id, row.uid) === undefined)
       throw new Problem('MessageNotFound', 'Cannot read the message: it was expunged.');
     return store.body(row.bodyId, offset, Math.min(sizeBytes, offset + length));
   };

@@ -165,7 +165,7 @@ async function list({ session }: Scene, request: RequestOf<Methods['list']>): Pr
     const hasStatus = request.status.length > 0 && account.rightsIn(folder).includes('r');
     folders.push({
       name: account.nameOf(folder),
-      status: hasStatus ? printStatus(session, folder, request.status) : '',
+      status: hasStatus ? await printStatus(session, folder, request.status) : '',
     });
     if (slice.isOver()) await slice.step();
   }

@@ -38,11 +38,11 @@ function lookUp({ store, once }: SessionContext, definition: CommandDefinition):
  * Later commands may have been executed too, and a replay could remove what they created: a folder that got this name
  * after the DELETE was refused, or a message that was marked \Deleted after the EXPUNGE.
  */
-function mayRemoveMore({ store, selected, once }: SessionContext, definition: CommandDefinition): boolean {
+function mayRemoveMore({ account, selected, once }: SessionContext, definition: CommandDefinition): boolean {
   if (definition === deleteFolder) return true;
   if (selected === undefined || ![close, expunge, uidExpunge].includes(definition)) return false;
   const sinceModseq = once.saidSinceLsn ?? 0;
-  const changed = store.changes.messages(selected.folder.id, { afterUid: 0, sinceModseq }, accountLimits.pageRows);
+  const changed = account.messages.changed(selected.folder.id, { afterUid: 0, sinceModseq }, accountLimits.pageRows);
   return changed.length >= accountLimits.pageRows || changed.some(({ flags }) => (flags & FLAG_DELETED) !== 0);
 }
 

@@ -68,7 +68,7 @@ export async function sendChanges(
   const wanted = known.uids ?? resolve([{ first: 1, last: '*' }], Math.max(1, folder.uidNext - 1));
   sendVanished(session, selected, { wanted, sinceModseq: known.modseq });
   const sinceModseq = known.modseq > folder.highestModseq ? 0 : known.modseq;
-  for (const rows of changedPages(session.store, folder.id, sinceModseq)) {
+  for (const rows of changedPages(session.account, folder.id, sinceModseq)) {
     for (const row of rows) {
       const sequence = selected.sequenceOf(row.uid);
       // Messages above the client's known UIDs are reported too.

@@ -65,13 +65,14 @@ async function firstUnseen(
   folder: Folder,
   selected: SelectedFolder,
 ): Promise<number | undefined> {
-  if (folder.unseenCount === 0) return undefined;
+  const { messages } = session.account;
+  if (folder.unseenCount === 0 && messages.readerIn(folder.mailboxId) === undefined) return undefined;
   const { pageRows } = accountLimits;
   const { firstUnseenRows } = session.limits;
   const last = selected.uids.at(-1) ?? 0;
   let first = 1;
   for (let looked = 0; looked < firstUnseenRows; looked += pageRows) {
-    const rows = session.store.messages(folder.id, first, last, pageRows);
+    const rows = messages.rows(folder.id, first, last, pageRows);
     const unseen = rows.find((row) => (row.flags & FLAG_SEEN) === 0);
     if (unseen !== undefined) return selected.sequenceOf(unseen.uid);
     if (rows.length < pageRows) return undefined;

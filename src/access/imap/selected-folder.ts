@@ -115,12 +115,12 @@ export class SelectedFolder extends FolderView {
   }
 
   #announceAdded(): readonly number[] {
-    const { out, store, enabled } = this.#session;
+    const { out, account, enabled } = this.#session;
     const added = this.takeAdded();
     if (added.length === 0) return added;
     this.#claimRecent(added);
     // Keywords beyond the first page are announced when their messages are fetched.
-    for (const row of store.messages(this.folder.id, added[0] ?? 0, added.at(-1) ?? 0, accountLimits.pageRows))
+    for (const row of account.messages.rows(this.folder.id, added[0] ?? 0, added.at(-1) ?? 0, accountLimits.pageRows))
       this.announcedFlags.announceNew(row.keywords);
     out.text(`* ${this.uids.length} EXISTS\r\n`);
     if (!enabled.rev2) out.text(`* ${this.recentCount} RECENT\r\n`);
@@ -128,10 +128,10 @@ export class SelectedFolder extends FolderView {
   }
 
   async #announceFlags(): Promise<void> {
-    const { out, store } = this.#session;
+    const { out, account } = this.#session;
     for (const uid of this.takeFlagged()) {
       const sequence = this.sequenceOf(uid);
-      const row = sequence === undefined ? undefined : store.message(this.folder.id, uid);
+      const row = sequence === undefined ? undefined : account.messages.row(this.folder.id, uid);
       if (row === undefined) continue;
       this.announcedFlags.announceNew(row.keywords);
       out.text(`* ${sequence} FETCH (UID ${uid} ${this.printChanged(row)})\r\n`);

@@ -115,7 +115,7 @@ export class SessionContext implements SessionServices {
     if (this.#followsOthers(this.store.folderById(state.folder?.id ?? 0))) await this.remote.updateGroups();
     if (state.folder === null) return true;
     const folder = this.store.folderById(state.folder.id);
-    const known = folder && viewAt(this.store, folder, state.folder);
+    const known = folder && viewAt(this.account, folder, state.folder);
     if (folder === undefined || known === undefined) return false;
     this.select(
       new SelectedFolder(this, { folder, readOnly: state.folder.readOnly, saved: state.folder.saved, known }),

@@ -44,7 +44,8 @@ export function readStatusItems(args: ArgumentReader): readonly string[] {
   return [...names];
 }
 
-export function printStatus(session: SessionContext, folder: Folder, names: readonly string[]): string {
+export async function printStatus(session: SessionContext, found: Folder, names: readonly string[]): Promise<string> {
+  const folder = names.includes('UNSEEN') ? await session.account.messages.counted(found) : found;
   const values = names.map((name) => `${name} ${items.get(name)?.(folder, session) ?? 0}`);
-  return `* STATUS ${printFolderName(session, session.account.nameOf(folder))} (${values.join(' ')})\r\n`;
+  return `* STATUS ${printFolderName(session, session.account.nameOf(found))} (${values.join(' ')})\r\n`;
 }

@@ -51,7 +51,7 @@ export class Maildrop {
   /** `before` is the state of the session to resume. Returns undefined if its message numbers cannot be rebuilt. */
   static open(account: Account, before: MaildropAtRest | undefined): Maildrop | undefined {
     const inbox = account.findFolder(INBOX, 'r');
-    const known = inbox && before && viewAt(account.store, inbox, before.view);
+    const known = inbox && before && viewAt(account, inbox, before.view);
     if (inbox === undefined || (before !== undefined && known === undefined)) return undefined;
     const marked = UidSet.parse(before?.marked ?? '') ?? new UidSet();
     return new Maildrop(account, new FolderView(account, inbox, known), marked);
@@ -75,7 +75,7 @@ export class Maildrop {
   message(number: number): NumberedMessage | undefined {
     const uid = this.#view.uids[number - 1];
     if (uid === undefined || this.#marked.has(number)) return undefined;
-    const row = this.#account.store.message(this.#view.folder.id, uid);
+    const row = this.#account.messages.row(this.#view.folder.id, uid);
     return row && { number, row };
   }
 
@@ -89,7 +89,7 @@ export class Maildrop {
   }
 
   *messages(): Generator<NumberedMessage> {
-    for (const row of messageRows(this.#account.store, this.#view, this.#view.uids)) {
+    for (const row of messageRows(this.#account, this.#view, this.#view.uids)) {
       const number = this.#view.sequenceOf(row.uid) ?? 0;
       if (!this.#marked.has(number)) yield { number, row };
     }

@@ -1,7 +1,9 @@
 /** Derives the JMAP records that a mailbox must have from its folders and messages, without the email index. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN } from '../../mail/flags.ts';
 import { MAX_UID } from '../../mail/limits.ts';
+import { seenBy } from '../../mail/read-marks.ts';
 import { folderObjectId, objectIdOf } from '../../mailbox/account/object-ids.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import type { FollowedType, Records } from './follower.ts';
@@ -30,11 +32,13 @@ const FLAG_BITS = Object.entries({
 });
 
 export function storedFolders(store: MailStore, mailboxId: number): ListedFolder[] {
+  const owner = store.readMarks.readerOf(mailboxId, store.mailboxById(mailboxId)?.guid ?? '');
   return store.folders(mailboxId).map((folder) => ({
     id: folderObjectId(store, folder),
     path: folder.name,
     messages: store
       .messages(folder.id, 1, MAX_UID, folder.messageCount)
+      .map((row) => seenBy(row, owner))
       .map(({ bodyId, sizeBytes, flags, keywords }) => ({
         emailId: objectIdOf(store, mailboxId, bodyId, 'emailId'),
         threadId: objectIdOf(store, mailboxId, bodyId, 'threadId'),

@@ -89,7 +89,7 @@ test('account: a guest adds a message: it has only the flags that he may set', a
   const { guest, inbox, give } = await office();
   await give('lris');
   await guest.append(inbox, [message('second', FLAG_SEEN | FLAG_DELETED)]);
-  assert.equal(guest.store.message(inbox.id, 2)?.flags, FLAG_SEEN);
+  assert.equal(guest.messages.row(inbox.id, 2)?.flags, FLAG_SEEN);
 });
 
 test("account: the commit rule: another one's change is waited for once his folder was looked at", async () => {

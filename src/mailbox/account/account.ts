@@ -15,6 +15,7 @@ import type { Clock } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
 import { areSeparated, type Customers } from '../../mail/customers.ts';
 import { INBOX, isOthers, normaliseMailboxName, parentNames } from '../../mail/mailbox-name.ts';
+import { storedFor } from '../../mail/read-marks.ts';
 import type { UidSet } from '../../mail/uid-set.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import type {
@@ -43,6 +44,7 @@ import {
 import type { MessageEdit } from '../../store/messages/edit-messages.ts';
 import { type FolderPlace, nameOfFolder, placeOfName } from '../../store/sharing/other-users.ts';
 import { hasAll, notPermitted, settableFlags } from '../../store/sharing/rights.ts';
+import { AccountMessages } from './account-messages.ts';
 import type { MailQueries } from './mail-queries.ts';
 import { updateRuleFolders } from './rule-folders.ts';
 import { AccountScripts } from './scripts.ts';
@@ -94,6 +96,7 @@ export class Account {
   /** The GUIDs of the groups that contain the user, as the caller has found them in all storage groups. */
   groups: readonly string[] = [];
   readonly store: MailQueries;
+  readonly messages: AccountMessages;
   readonly clock: Clock;
   readonly slice: TimeSlice;
   readonly scripts: AccountScripts;
@@ -115,6 +118,7 @@ export class Account {
     this.store = store;
     this.clock = clock;
     this.slice = new TimeSlice(clock, turns, mailboxId);
+    this.messages = new AccountMessages(store, this, options.delegateGuid);
     this.scripts = new AccountScripts(store, mailboxId, this.slice);
     this.searchReader = searchReader;
     this.#store = store;
@@ -147,6 +151,10 @@ export class Account {
   // ── rights ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   rightsIn(folder: FolderRef): string {
+    return this.messages.withSeenRight(folder, this.#grantedRights(folder));
+  }
+
+  #grantedRights(folder: FolderRef): string {
     if (folder.mailboxId === this.mailboxId) return this.#isDelegate ? DELEGATE_RIGHTS : ALL_RIGHTS;
     if (this.#isDelegate) return '';
     this.#hasSeenOthers = true;
@@ -170,7 +178,7 @@ export class Account {
   }
 
   settableFlags(folder: FolderRef): FlagMask {
-    return settableFlags(this.rightsIn(folder));
+    return this.messages.asReader(settableFlags(this.rightsIn(folder)), folder);
   }
 
   /** The granted rights, those of EVERYONE first. The owner has all rights and is not listed. */
@@ -360,16 +368,25 @@ export class Account {
     this.demand(folder, 'i');
     if (replaced !== undefined) this.demand(replaced.folder, 'te');
     const { flags, keywords } = this.settableFlags(folder);
+    if (this.#needsPlace(folder)) await this.messages.enrol(folder);
+    const reader = this.messages.readerIn(folder.mailboxId);
     const allowed = messages.map((each) => ({
       ...each,
-      flags: each.flags & flags,
-      keywords: keywords ? each.keywords : [],
+      ...storedFor({ flags: each.flags & flags, keywords: keywords ? each.keywords : [] }, reader),
     }));
     return await this.#store.append(folder.id, allowed, once, replaced);
   }
 
-  changeFlags(folder: FolderRef, uids: UidSet, change: Omit<FlagChange, 'only'>): Promise<readonly MessageRow[]> {
-    return this.#store.changeFlags(folder.id, uids, { ...change, only: this.settableFlags(folder) });
+  async changeFlags(folder: FolderRef, uids: UidSet, change: Omit<FlagChange, 'only'>): Promise<readonly MessageRow[]> {
+    if (this.#needsPlace(folder)) await this.messages.enrol(folder);
+    const rows = await this.#store.changeFlags(folder.id, uids, { ...change, only: this.settableFlags(folder) });
+    return this.messages.shown(folder.id, rows);
+  }
+
+  /** Whether a change in the folder could set the user's first read mark of her own in that mailbox. */
+  #needsPlace(folder: FolderRef): boolean {
+    const reader = this.messages.readerIn(folder.mailboxId);
+    return reader?.isPrivate === true && reader.place === undefined && this.rightsIn(folder).includes('s');
   }
 
   copy(source: FolderRef, uids: UidSet, target: Folder, once?: IdempotencyKey): Promise<CopyResult> {
@@ -383,7 +400,9 @@ export class Account {
   async #file(how: 'copy' | 'move', { source, uids, target, once }: Filing): Promise<CopyResult> {
     this.demand(source, how === 'move' ? 'rte' : 'r');
     this.demand(target, 'i');
-    const result = await this.#store[how](source.id, uids, target.id, { keeps: this.settableFlags(target), once });
+    if (this.#needsPlace(target)) await this.messages.enrol(target);
+    const keeps = this.messages.asReader(this.settableFlags(target), source);
+    const result = await this.#store[how](source.id, uids, target.id, { keeps, once });
     this.#teacher?.onFiled(this.#store, source.id, target, result);
     return result;
   }
@@ -393,6 +412,7 @@ export class Account {
     for (const { folder, targets, isLeaving } of edits) {
       this.demand(folder, isLeaving ? 'rte' : 'r');
       for (const target of targets) this.demand(target, 'i');
+      if (this.#needsPlace(folder)) await this.messages.enrol(folder);
     }
     for (const filing of await this.#store.editMessages(edits, (folder) => this.settableFlags(folder)))
       this.#teacher?.onFiled(this.#store, filing.sourceId, filing.target, filing);

@@ -31,7 +31,7 @@ type Direction = 'up' | 'down' | undefined;
 const NO_UIDS = new Uint32Array(0);
 
 export class Download {
-  readonly #account: Pick<Account, 'store' | 'clock'>;
+  readonly #account: Pick<Account, 'store' | 'messages' | 'clock'>;
   readonly #view: FolderView;
   /** In the order in which they are expected. */
   readonly #queue: QueuedBatch[] = [];
@@ -48,7 +48,7 @@ export class Download {
   #cancelTimer: Cancel | undefined;
   #isClosed = false;
 
-  constructor(account: Pick<Account, 'store' | 'clock'>, view: FolderView) {
+  constructor(account: Pick<Account, 'store' | 'messages' | 'clock'>, view: FolderView) {
     this.#account = account;
     this.#view = view;
   }
@@ -127,7 +127,7 @@ export class Download {
     for (const uids of this.#expectedUids(uid))
       for (let at = 0; at < uids.length; at += limits.batchMessages) {
         const missing = uids.subarray(at, at + limits.batchMessages).filter((each) => !this.#byUid.has(each));
-        yield* messageRows(this.#account.store, this.#view, missing);
+        yield* messageRows(this.#account, this.#view, missing);
       }
   }
 

@@ -12,6 +12,7 @@ export async function openEmails(account: Account, mailboxId: number, extent: Ex
   const scope = () => ({
     mailboxId,
     folderIds: mailboxId === account.mailboxId ? undefined : readableIds(),
+    reader: account.messages.readerIn(mailboxId),
     pacer: account.slice,
   });
   const emails = new EmailView(account.store.emailIndex, scope, extent);

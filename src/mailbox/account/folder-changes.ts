@@ -7,6 +7,7 @@
 
 import { sumOf } from '../../store/folders/uid-list.ts';
 import type { Folder, MessageRow } from '../../store/mail-types.ts';
+import type { Account } from './account.ts';
 import { accountLimits } from './limits.ts';
 import type { MailQueries } from './mail-queries.ts';
 
@@ -43,20 +44,21 @@ export function ownModseq(store: MailQueries, folderId: number, modseq: number):
 
 /** Yields the new or changed messages in ascending pages, which are read lazily. */
 export function* changedPages(
-  store: MailQueries,
+  { messages }: Account,
   folderId: number,
   sinceModseq: number,
   afterUid = 0,
 ): Generator<readonly MessageRow[]> {
   for (let last: number | undefined = afterUid; last !== undefined; ) {
-    const rows = store.changes.messages(folderId, { afterUid: last, sinceModseq }, accountLimits.pageRows);
+    const rows = messages.changed(folderId, { afterUid: last, sinceModseq }, accountLimits.pageRows);
     yield rows;
     last = rows.length < accountLimits.pageRows ? undefined : rows.at(-1)?.uid;
   }
 }
 
 /** Returns undefined if the view can no longer be rebuilt. */
-export function viewAt(store: MailQueries, folder: Folder, mark: ViewMark): KnownView | undefined {
+export function viewAt(account: Account, folder: Folder, mark: ViewMark): KnownView | undefined {
+  const { store } = account;
   if (folder.uidValidity !== mark.uidValidity) return undefined;
   const removed = store.changes.removed(folder.id, mark.modseq);
   if (removed === undefined || removed.size > mark.count) return undefined;
@@ -67,7 +69,7 @@ export function viewAt(store: MailQueries, folder: Folder, mark: ViewMark): Know
   const uids = [...now.filter((uid) => uid <= mark.lastUid), ...gone].sort((one, other) => one - other);
   if (uids.length !== mark.count || sumOf(uids) !== mark.uidTotal) return undefined;
   const flagged = new Map<number, number>();
-  for (const rows of changedPages(store, folder.id, mark.modseq))
+  for (const rows of changedPages(account, folder.id, mark.modseq))
     for (const { uid, modseq } of rows) if (uid <= mark.lastUid) flagged.set(uid, modseq);
   const added = Array.from(now.filter((uid) => uid > mark.lastUid));
   return { modseq: mark.modseq, uids, gone, added, flagged };

@@ -19,7 +19,6 @@ import {
 } from '../../mail/search/sort-keys.ts';
 import type { Account } from './account.ts';
 import type { FolderView } from './folder-view.ts';
-import type { MailQueries } from './mail-queries.ts';
 import { messageRows } from './message-rows.ts';
 
 export interface SortCriterion {
@@ -30,7 +29,7 @@ export interface SortCriterion {
 export type Threading = 'references' | 'subject';
 
 interface Messages {
-  readonly store: MailQueries;
+  readonly account: Account;
   readonly view: FolderView;
   readonly uids: Uint32Array;
 }
@@ -41,7 +40,7 @@ export function sortMessages(
   uids: Uint32Array,
   criteria: readonly SortCriterion[],
 ): Promise<Uint32Array> {
-  return account.slice.throughAlone(view.folder.id, sorted({ store: account.store, view, uids }, criteria));
+  return account.slice.throughAlone(view.folder.id, sorted({ account, view, uids }, criteria));
 }
 
 export function threadMessages(
@@ -50,7 +49,7 @@ export function threadMessages(
   uids: Uint32Array,
   threading: Threading,
 ): Promise<Threads> {
-  return account.slice.throughAlone(view.folder.id, threaded({ store: account.store, view, uids }, threading));
+  return account.slice.throughAlone(view.folder.id, threaded({ account, view, uids }, threading));
 }
 
 function* sorted(messages: Messages, criteria: readonly SortCriterion[]): Steps<Uint32Array> {
@@ -70,7 +69,8 @@ function* threaded(messages: Messages, threading: Threading): Steps<Threads> {
 }
 
 function* columnOf(messages: Messages, name: KeyName): Steps<KeyColumn> {
-  const { store, view, uids } = messages;
+  const { account, view, uids } = messages;
+  const { store } = account;
   const known = store.stored.columns.of(view.folder, name);
   const missing = yield* missingIn(known, uids);
   if (missing.length === 0) return yield* rowsOf(known, uids);
@@ -80,8 +80,9 @@ function* columnOf(messages: Messages, name: KeyName): Steps<KeyColumn> {
   return yield* rowsOf(column, uids);
 }
 
-function* keysOf({ store, view, uids }: Messages, name: KeyName): Generator<readonly [number, MessageKey]> {
-  for (const { uid, bodyId, internalDateMs, sizeBytes } of messageRows(store, view, uids)) {
+function* keysOf({ account, view, uids }: Messages, name: KeyName): Generator<readonly [number, MessageKey]> {
+  const { store } = account;
+  for (const { uid, bodyId, internalDateMs, sizeBytes } of messageRows(account, view, uids)) {
     const key = keyOfMessage(name, {
       internalDateMs,
       sizeBytes,

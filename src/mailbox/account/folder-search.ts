@@ -50,7 +50,7 @@ async function matching(
   const readsContent = needsContent(key);
   const large = new LargeMessageSearch(account, key);
   let unwatched = 0;
-  for (const row of messageRows(store, view, uids)) {
+  for (const row of messageRows(account, view, uids)) {
     const message = new SearchedMessage(store, view, row, index);
     try {
       const isFound = large.isFor(row) ? await large.matches(message, row) : matches(key, message);
@@ -66,7 +66,7 @@ async function matching(
 }
 
 async function withFlags(
-  { store, slice }: Account,
+  { messages, slice }: Account,
   view: SearchedFolder,
   uids: Uint32Array,
   test: (flags: number) => boolean,
@@ -75,7 +75,7 @@ async function withFlags(
   let count = 0;
   for (let start = 0; start < uids.length; start += accountLimits.pageRows) {
     const page = uids.subarray(start, start + accountLimits.pageRows);
-    const pageFlags = store.stored.flags(view.folder.id, page);
+    const pageFlags = messages.flags(view.folder, page);
     for (let index = 0; index < page.length; index++) {
       const uid = page[index] ?? 0;
       const flags = pageFlags[index] ?? NOT_THERE;

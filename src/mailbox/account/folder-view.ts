@@ -31,7 +31,7 @@ export class FolderView {
     this.folder = folder;
     this.#account = account;
     this.#modseq = folder.highestModseq;
-    this.#unlisten = account.store.listen(folder.id, (event) => this.#onEvent(event));
+    this.#unlisten = account.messages.listen(folder, (event) => this.#onEvent(event));
     this.#uids = new UidList(known === undefined ? account.store.uids(folder.id) : Uint32Array.from(known.uids));
     if (known !== undefined) this.#resumeFrom(known);
   }

@@ -30,10 +30,10 @@ export class FolderWatch {
   /** Replaces the set of watched folders. */
   follow(folders: readonly Folder[]): void {
     this.leave();
-    const { store, mailboxId } = this.#account;
+    const { store, messages, mailboxId } = this.#account;
     const mailboxIds = new Set([mailboxId, ...folders.map((folder) => folder.mailboxId)]);
     this.#unlisten = [
-      ...folders.map(({ id }) => store.listen(id, this.#onEvent)),
+      ...folders.map((folder) => messages.listen(folder, this.#onEvent)),
       ...[...mailboxIds].map((id) => store.listenToOutline(id, this.#onOutline)),
     ];
   }

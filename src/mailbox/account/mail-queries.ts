@@ -1,4 +1,4 @@
-/** The reads of the store that a protocol may use directly. Changes go through `Account`. */
+/** The reads of the store that a protocol may use directly. Rows of messages and all changes go through `Account`. */
 
 import type { MailStore } from '../../store/mail-store.ts';
 import type { MailboxSettings } from '../../store/mailbox-state.ts';
@@ -12,15 +12,11 @@ export type MailQueries = Pick<
   | 'uids'
   | 'keywords'
   | 'deletedSum'
-  | 'message'
-  | 'messages'
-  | 'changes'
   | 'listen'
   | 'listenToOutline'
   | 'structure'
   | 'keptStructure'
   | 'body'
-  | 'stored'
   | 'searchTexts'
   | 'messageIdentities'
   | 'emailIndex'
@@ -28,6 +24,8 @@ export type MailQueries = Pick<
   | 'commandsRecordedAt'
   | 'responseTo'
 > & {
+  readonly changes: Pick<MailStore['changes'], 'removed'>;
+  readonly stored: Omit<MailStore['stored'], 'flags'>;
   readonly settings: Pick<MailboxSettings, 'quota'>;
   readonly imported: Pick<MailStore['imported'], 'rows'>;
 };

@@ -6,6 +6,7 @@ import * as b from '../../base/binary.ts';
 import { MIB } from '../../base/units.ts';
 import { messageMethods } from '../../copy-api/mailboxes/message-methods.ts';
 import { MAX_UID } from '../../mail/limits.ts';
+import { seenBy } from '../../mail/read-marks.ts';
 import { date, flagFields, uid } from '../../store/database/fact-fields.ts';
 import { committed } from '../committed.ts';
 
@@ -23,7 +24,7 @@ export const exportHandler = committed(messageMethods.exportMessages, (store, { 
   let sizeBytes = 0;
   for (const row of store.messages(folderId, afterUid + 1, MAX_UID, PAGE_MESSAGES)) {
     if (sizeBytes >= PAGE_BYTES) break;
-    page.push({ ...row, bytes: store.body(row.bodyId) });
+    page.push({ ...seenBy(row), bytes: store.body(row.bodyId) });
     sizeBytes += row.sizeBytes;
   }
   return b.encode(exportedPage, page, sizeBytes + 256 * (page.length + 1));

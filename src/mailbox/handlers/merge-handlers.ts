@@ -26,7 +26,8 @@ export interface MessageImport {
 
 const importedMessage = b.struct({
   flags: b.u32,
-  keywords: b.list(b.string, MAX_KEYWORDS),
+  // One more may hold read marks.
+  keywords: b.list(b.string, MAX_KEYWORDS + 1),
   internalDateMs: date,
   bytes: b.mapped(
     b.bytes,

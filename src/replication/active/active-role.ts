@@ -88,6 +88,7 @@ export class ActiveRole {
       store.collections.indexer,
       store.emailIndex.builds.job(isJmapEnabled),
       store.deletedItems.erasure,
+      store.markMerger,
       this.#purge,
     );
     if (quotaWarningPeriodMs !== undefined) store.background.add(store.quotaWarnings.job(quotaWarningPeriodMs));

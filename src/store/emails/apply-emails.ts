@@ -1,5 +1,8 @@
 /** Applies the records of the email index: its rows, the counts of folders and the change log. */
+
 import { present } from '../../base/assert.ts';
+import { FLAG_DRAFT, FLAG_SEEN } from '../../mail/flags.ts';
+import { marksOf } from '../../mail/read-marks.ts';
 import type { Database } from '../database/database.ts';
 import { TableRows } from '../database/table-rows.ts';
 import type { FactOf } from '../facts.ts';
@@ -202,5 +205,11 @@ function impactOf(folderId: number, before: readonly IndexedMessage[], after: re
   if (before.length === 0) return IMPACT.arrival;
   const isHere = (row: IndexedMessage): boolean => row.folderId === folderId;
   if (before.some(isHere) !== after.some(isHere)) return IMPACT.membership;
-  return isUnread(before.filter(isHere)) === isUnread(after.filter(isHere)) ? IMPACT.keywords : IMPACT.counts;
+  return readStateOf(before.filter(isHere)) === readStateOf(after.filter(isHere)) ? IMPACT.keywords : IMPACT.counts;
+}
+
+/** It changes whenever the email becomes read or unread for some user. */
+function readStateOf(messages: readonly IndexedMessage[]): string {
+  if (messages.every((row) => marksOf(row) === undefined)) return String(isUnread(messages));
+  return messages.map((row) => `${row.flags & (FLAG_SEEN | FLAG_DRAFT)} ${marksOf(row)}`).join();
 }

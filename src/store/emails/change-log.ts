@@ -3,8 +3,10 @@
  * tag for the last possible loss and the set of readable folders. It is valid only while the log has an entry with that
  * position's random nonce, which rules out states from a lost tail, a fork or another storage group.
  */
+
 import type { Pacer } from '../../base/async/turns.ts';
 import { sha256 } from '../../base/checksum.ts';
+import type { Reader } from '../../mail/read-marks.ts';
 import { ALL_FOLDERS, type EmailRows, IMPACT, type LoggedChange, sequenceOf, type Transition } from './email-rows.ts';
 import type { Changes } from './emails.ts';
 
@@ -19,6 +21,8 @@ export interface Scope {
   readonly mailboxId: number;
   /** The readable folders. Undefined: all. */
   readonly folderIds: ReadonlySet<number> | undefined;
+  /** The user, in a mailbox with read marks for each user. */
+  readonly reader?: Reader | undefined;
   readonly pacer: Pacer;
 }
 
@@ -35,7 +39,7 @@ export class ChangeLog {
     this.#scope = scope;
   }
 
-  get #tag(): string {
+  get tag(): string {
     const { mailboxId, folderIds } = this.#scope;
     const scope = () => (folderIds ? shortHash([...folderIds].sort((one, other) => one - other).join()) : 'all');
     this.#cachedTag ??= `-${this.#rows.lossEpoch(mailboxId)}-${scope()}`;
@@ -47,7 +51,7 @@ export class ChangeLog {
     const positions = [...folderIds].flatMap(
       (id) => this.#rows.folder(mailboxId, id)?.positions[IMPACT_OF[type]] ?? [],
     );
-    return positions.reduce((last, each) => (sequenceOf(each) > sequenceOf(last) ? each : last), '0') + this.#tag;
+    return positions.reduce((last, each) => (sequenceOf(each) > sequenceOf(last) ? each : last), '0') + this.tag;
   }
 
   isReadable(folderId: number): boolean {
@@ -56,11 +60,11 @@ export class ChangeLog {
 
   /** Whether the state was issued for the folders that are readable now. */
   hasSameFolders(state: string): boolean {
-    return state.endsWith(this.#tag);
+    return state.endsWith(this.tag);
   }
 
   isFromBeforeLoss(state: string): boolean {
-    return state.split('-').at(-2) !== this.#tag.split('-').at(-2);
+    return state.split('-').at(-2) !== this.tag.split('-').at(-2);
   }
 
   /** Passes the visible changes between two states to `visit`, until it returns false. False if they are unknown. */
@@ -92,7 +96,7 @@ export class ChangeLog {
       if (hasMoreChanges) return false;
       const [was, is] = type === 'Email' ? email : this.existence(change.thread);
       objects.set(id, [objects.get(id)?.[0] ?? was, is]);
-      reached = change.position + this.#tag;
+      reached = change.position + this.tag;
       return true;
     });
     if (!isKnown) return undefined;
@@ -105,7 +109,7 @@ export class ChangeLog {
 
   #has(state: string): boolean {
     const [entry] = this.#rows.changes(this.#scope.mailboxId, sequenceOf(state), sequenceOf(state));
-    return entry !== undefined && entry.position + this.#tag === state;
+    return entry !== undefined && entry.position + this.tag === state;
   }
 }
 

@@ -17,6 +17,7 @@ import { Backlog } from './backlog.ts';
 import type { Coverage, Extent } from './emails.ts';
 import { type IndexParts, IndexPass } from './index-pass.ts';
 import { emailLimits } from './limits.ts';
+import { ReaderCounts } from './reader-counts.ts';
 import { RecentPass, type Wanted } from './recent-pass.ts';
 import { Threads } from './threads.ts';
 
@@ -29,6 +30,7 @@ const COMPLETE: Coverage = new Map();
 export class EmailIndex {
   readonly queries: Pick<Queries, 'emails' | 'message' | 'folders' | 'tally'>;
   readonly threads: Threads;
+  readonly readerCounts: ReaderCounts;
   readonly builds: BackgroundBuilds;
   readonly recentEmails: number;
   readonly #parts: IndexParts;
@@ -42,6 +44,7 @@ export class EmailIndex {
   constructor(options: EmailIndexOptions) {
     this.queries = options.queries;
     this.threads = new Threads(options.port, options.queries.threads, options.store);
+    this.readerCounts = new ReaderCounts(options.queries.emails);
     this.recentEmails = options.recentEmails ?? emailLimits.recentEmails;
     const { threads, recentEmails } = this;
     this.#parts = { ...options, threads, recentEmails, backlogOf: (mailboxId) => this.#backlogOf(mailboxId) };

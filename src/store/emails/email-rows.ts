@@ -96,6 +96,12 @@ const SQL = {
     'email_by_thread',
     `thread_id = ?2 AND (folder, is_unread, uid) > (?3, ?4, ?5) ORDER BY folder, is_unread, uid ${PAGE}`,
   ),
+  // 'g' follows the hex digits.
+  ofThreads: using(
+    'email_by_thread',
+    `thread_id < ?2 || 'g' AND (thread_id, folder, is_unread, uid) > (?3, ?4, ?5, ?6)
+      ORDER BY thread_id, folder, is_unread, uid ${PAGE}`,
+  ),
   threadFolder: `SELECT folder, is_unread FROM email_message INDEXED BY email_by_thread
     WHERE mailbox = ? AND thread_id = ? AND folder < ? ORDER BY folder DESC, is_unread DESC LIMIT 1`,
   readElsewhere: using(
@@ -192,6 +198,14 @@ export class EmailRows {
     return paged((last) => {
       const after = last === undefined ? [0, 0, 0] : [last.folderId, Number(last.isUnread), last.uid];
       return this.#messages(SQL.ofThread, mailboxId, threadId, ...after);
+    });
+  }
+
+  /** The messages of all threads whose id begins with `prefix`. */
+  ofThreads(mailboxId: number, prefix: string): Generator<IndexedMessage> {
+    return paged((last) => {
+      const after = last ? [last.threadId, last.folderId, Number(last.isUnread), last.uid] : [prefix, 0, 0, 0];
+      return this.#messages(SQL.ofThreads, mailboxId, prefix, ...after);
     });
   }
 

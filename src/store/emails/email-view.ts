@@ -1,5 +1,7 @@
 /** Implements `Emails` on a mailbox's index. Each read leaves out the unreadable folders. */
+
 import { runInTurns, type Steps } from '../../base/async/turns.ts';
+import { seenBy } from '../../mail/read-marks.ts';
 import { ChangeLog, type Scope, shortHash } from './change-log.ts';
 import type { EmailIndex } from './email-index.ts';
 import { isUnread, keywordsOf } from './email-keywords.ts';
@@ -17,6 +19,7 @@ import {
 } from './emails.ts';
 import { emailLimits } from './limits.ts';
 import { MailboxStates } from './mailbox-changes.ts';
+import type { UnreadByFolder } from './reader-counts.ts';
 
 export class EmailView implements Emails {
   readonly mailboxId: number;
@@ -31,6 +34,8 @@ export class EmailView implements Emails {
   #coverage: Coverage = new Map();
   /** The messages that `extend` has added. */
   #extendedCount = 0;
+  /** The user's own counts, from their first use until the next refresh. */
+  #unread: UnreadByFolder | undefined;
 
   /** `currentScope` is called again at each `refresh`. */
   constructor(index: EmailIndex, currentScope: () => Scope, extent: Extent = 'all') {
@@ -41,6 +46,8 @@ export class EmailView implements Emails {
     this.#scope = currentScope();
     this.#log = new ChangeLog(this.#rows, this.#scope);
     this.mailboxId = this.#scope.mailboxId;
+    // The counts of a partial index do not tell the users apart.
+    if (this.#scope.reader !== undefined) this.#extent = 'all';
   }
 
   get log(): ChangeLog {
@@ -52,6 +59,7 @@ export class EmailView implements Emails {
     if (appliedLsn === this.#refreshedLsn) return;
     const coverage = await this.#index.catchUp(this.mailboxId, this.#scope.pacer, this.#scope.folderIds, this.#extent);
     this.#refreshedLsn = appliedLsn;
+    this.#unread = undefined;
     this.#scope = this.#currentScope();
     this.#log = new ChangeLog(this.#rows, this.#scope);
     this.#coverage = new Map(coverage.entries().filter(([folderId]) => this.#log.isReadable(folderId)));
@@ -120,7 +128,7 @@ export class EmailView implements Emails {
     const rows = this.messagesOf(id);
     const messages = rows.flatMap(({ folderId, uid, bodyId }) => {
       const message = this.#index.queries.message(folderId, uid);
-      return message?.bodyId === bodyId ? { ...message, folderId } : [];
+      return message?.bodyId === bodyId ? { ...seenBy(message, this.#scope.reader), folderId } : [];
     });
     if (rows[0] === undefined || messages[0] === undefined) return undefined;
     const [{ threadId, receivedMs }, { bodyId, sizeBytes }] = [rows[0], messages[0]];
@@ -148,7 +156,12 @@ export class EmailView implements Emails {
     const gaps = this.#coverage.get(folderId);
     if (gaps !== undefined) return { ...NO_COUNTS, totalEmails: gaps.totalEmails, unreadEmails: gaps.unreadEmails };
     const counts = this.storedCounts(folderId);
-    if (counts === undefined || this.#scope.folderIds === undefined) return counts ?? NO_COUNTS;
+    const { folderIds, reader } = this.#scope;
+    if (counts !== undefined && reader !== undefined) {
+      this.#unread ??= await this.#index.readerCounts.of(this.#log, this.#scope, reader);
+      return { ...counts, ...this.#unread(folderId) };
+    }
+    if (counts === undefined || folderIds === undefined) return counts ?? NO_COUNTS;
     // An email that was read only in an unreadable folder is unread for this user.
     const [emailIds, threadIds] = [new Set<string>(), new Set<string>()];
     for (const { emailId, threadId } of this.#rows.readElsewhere(this.mailboxId, folderId)) {
@@ -190,18 +203,20 @@ export class EmailView implements Emails {
   }
 
   message(folderId: number, uid: number): IndexedMessage | undefined {
-    return this.#log.isReadable(folderId) ? this.#rows.message(this.mailboxId, folderId, uid) : undefined;
+    const row = this.#log.isReadable(folderId) ? this.#rows.message(this.mailboxId, folderId, uid) : undefined;
+    return row && seenBy(row, this.#scope.reader);
   }
 
   messagesOf(emailId: string): IndexedMessage[] {
-    return this.#rows.ofEmail(this.mailboxId, emailId).filter(({ folderId }) => this.#log.isReadable(folderId));
+    const rows = this.#rows.ofEmail(this.mailboxId, emailId).filter(({ folderId }) => this.#log.isReadable(folderId));
+    return rows.map((row) => seenBy(row, this.#scope.reader));
   }
 
   /** The readable messages of each email in a thread, oldest first. */
   *threadMembers(threadId: string): Steps<IndexedMessage[][]> {
     const messages: IndexedMessage[] = [];
     for (const row of this.#rows.ofThread(this.mailboxId, threadId)) {
-      if (this.#log.isReadable(row.folderId)) messages.push(row);
+      if (this.#log.isReadable(row.folderId)) messages.push(seenBy(row, this.#scope.reader));
       if (this.#scope.pacer.isOver()) yield;
     }
     return [...Map.groupBy(messages.sort(compareDates), ({ emailId }) => emailId).values()];
@@ -213,11 +228,13 @@ export class EmailView implements Emails {
    */
   *byDate(isAscending: boolean, folderId = ALL_FOLDERS, subset?: Subset): Generator<IndexedMessage[]> {
     let lastId = '';
-    for (const row of this.#rows.byDate(this.mailboxId, folderId, isAscending, subset)) {
+    // The index of unseen messages lacks those that only other users have read.
+    const indexed = subset === 'unseen' && this.#scope.reader !== undefined ? undefined : subset;
+    for (const row of this.#rows.byDate(this.mailboxId, folderId, isAscending, indexed)) {
       if (row.emailId === lastId) continue;
       lastId = row.emailId;
       if (row.hasDuplicates) yield this.messagesOf(row.emailId);
-      else yield this.#log.isReadable(row.folderId) ? [row] : [];
+      else yield this.#log.isReadable(row.folderId) ? [seenBy(row, this.#scope.reader)] : [];
     }
   }
 }

@@ -36,6 +36,11 @@ export const emailLimits = {
   /** Folders whose changes are tracked in memory. Each mailbox counts as `mailboxWeight` additional folders. */
   trackedFolders: 2_000_000,
   mailboxWeight: 100,
+  /**
+   * Unread counts for each user (reader-counts.ts) are cached for mailboxes with this many emails in all, each counted
+   * with `leastWeight` more. A bucket holds up to `emailsPerBucket` on average.
+   */
+  counted: { emails: 2_000_000, leastWeight: 2_000, emailsPerBucket: 512 },
   /** A background build starts this long after the last imported message. */
   quietMs: 3 * SECOND_MS,
 };

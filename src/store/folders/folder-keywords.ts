@@ -2,7 +2,9 @@
  * Caches the keywords in use in a folder, which every SELECT reports (RFC 3501 7.2.6). The messages are scanned once,
  * and later changes add to the list. A keyword that no message has any more stays listed, which the RFC allows.
  */
+
 import { addKeywords } from '../../mail/flags.ts';
+import { isMarks } from '../../mail/read-marks.ts';
 import type { Fact } from '../facts.ts';
 import { FOLDERS_WITH_KNOWN_KEYWORDS } from '../limits.ts';
 import type { Queries } from '../queries.ts';
@@ -52,7 +54,7 @@ export class FolderKeywords {
     if (known === undefined || changed.every(({ keywords }) => keywords.length === 0)) return;
     const all = addKeywords(
       known,
-      changed.flatMap(({ keywords }) => keywords),
+      changed.flatMap(({ keywords }) => keywords).filter((keyword) => !isMarks(keyword)),
     );
     if (all.length > known.length) this.#known.set(folderId, all);
   }

@@ -2,13 +2,15 @@
  * The settings of mailboxes (settings/mailbox-settings.ts) in the table `mailbox_setting`. It holds names with values
  * in JSON, as their record does, so a new setting changes neither.
  */
+
 import type { StatementSync } from 'node:sqlite';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { type CompiledLists, compileLists } from '../../mail/policy/sender-lists.ts';
+import type { Reader } from '../../mail/read-marks.ts';
 import type { Database } from '../database/database.ts';
 import { wholeRow } from '../database/row-sum.ts';
 import type { FactOf } from '../facts.ts';
-import { CACHED_LIST_ENTRIES } from '../limits.ts';
+import { CACHED_LIST_ENTRIES, CACHED_READERS } from '../limits.ts';
 import type { Mailbox } from '../mail-types.ts';
 import type { MailboxSettings } from '../mailbox-state.ts';
 
@@ -17,13 +19,25 @@ export function valuesOf(settings: object): FactOf<'SettingsSet'>['values'] {
   return set.map(([name, value]) => ({ name, json: JSON.stringify(value) })).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
+/** Stands in until the first reader is listed. No marks begin with it. */
+const NO_TAG = 'none';
+
 interface CachedLists {
   readonly guid: string;
   readonly lists: CompiledLists | undefined;
   readonly entries: number;
 }
 
+/** `places` maps the GUIDs of a mailbox's readers to their places in its list. */
+interface Readers extends Omit<Reader, 'place'> {
+  readonly places: ReadonlyMap<string, number>;
+}
+
 export class SettingRows {
+  /** By mailbox, and null for those without: every check of rights asks. */
+  readonly #markReaders = new BoundedMap<number, Readers | null>(CACHED_READERS, {
+    weightOf: (readers) => (readers?.places.size ?? 0) + 1,
+  });
   /** By mailbox, also for those without lists: every delivery asks. */
   readonly #lists = new BoundedMap<number, CachedLists>(CACHED_LIST_ENTRIES, {
     weightOf: ({ entries }) => entries + 1,
@@ -104,9 +118,33 @@ export class SettingRows {
     return lists;
   }
 
+  /** Undefined if the users of the mailbox share their read marks. */
+  markReaders(mailboxId: number): Readers | undefined {
+    const cached = this.#markReaders.get(mailboxId);
+    if (cached !== undefined) return cached ?? undefined;
+    const { hasPrivateReadMarks: isPrivate = false, markReaders: list } = this.of(mailboxId);
+    const places = new Map(list?.guids.map((guid, place) => [guid, place]));
+    const readers = isPrivate || list !== undefined ? { isPrivate, tag: list?.tag ?? NO_TAG, places } : undefined;
+    this.#markReaders.set(mailboxId, readers ?? null);
+    return readers;
+  }
+
+  readerOf(mailboxId: number, guid: string | undefined): Reader | undefined {
+    if (guid === undefined) return undefined;
+    const readers = this.markReaders(mailboxId);
+    return readers && { tag: readers.tag, isPrivate: readers.isPrivate, place: readers.places.get(guid) };
+  }
+
+  /** The ids of the mailboxes that have a list of readers. It scans the table. */
+  withMarkReaders(): number[] {
+    const rows = this.#database.has('mailbox_setting') ? this.#withItem().all('markReaders', 'guids') : [];
+    return rows.map((row) => Number(row[0]));
+  }
+
   /** For apply.ts, the only writer. */
   set({ mailboxId, values }: FactOf<'SettingsSet'>): void {
     this.#lists.delete(mailboxId);
+    this.#markReaders.delete(mailboxId);
     this.#forget().run(mailboxId);
     for (const { name, json } of values) this.#insert().run(mailboxId, name, json);
   }

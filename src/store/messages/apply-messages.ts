@@ -9,6 +9,7 @@
 import { present } from '../../base/assert.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { MAX_UID } from '../../mail/limits.ts';
+import { affectedBy, EVERYBODY, marksOf, NOBODY, type ReaderSet } from '../../mail/read-marks.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import { BodyReferences } from '../bodies/body-references.ts';
 import { headEntry, headStructure } from '../bodies/contents.ts';
@@ -164,11 +165,25 @@ export class MessageWriter {
 
   flagsChanged(fact: FactOf<'FlagsChanged'>, lsn: number): FolderEvent[] {
     const { folderId } = fact;
+    const readers = this.#affectedBy(fact);
     const uids: number[] = [];
     for (const group of fact.groups)
       for (const range of group.ranges)
         for (const uid of this.#changeFlags(folderId, group, range, lsn)) uids.push(uid);
-    return [{ type: 'flags', folderId, uids: uids.sort((a, b) => a - b), lsn }];
+    return [
+      { type: 'flags', folderId, uids: uids.sort((a, b) => a - b), lsn, ...(readers !== EVERYBODY && { readers }) },
+    ];
+  }
+
+  /** Must run before the change. It reads no rows for a mailbox whose users share their read marks. */
+  #affectedBy({ folderId, groups }: FactOf<'FlagsChanged'>): ReaderSet {
+    if (groups.some((group) => marksOf(group) === undefined)) return EVERYBODY;
+    let readers = NOBODY;
+    for (const group of groups)
+      for (const { first, last } of group.ranges)
+        for (const row of this.#queries.messages(folderId, first, last, last - first + 1))
+          readers |= affectedBy(row, group);
+    return readers;
   }
 
   copied(fact: FactOf<'MessagesCopied'>, lsn: number): FolderEvent[] {

@@ -2,9 +2,11 @@
  * Changes flags in slices; all flags of one message change together. Users mark 100,000 messages as read with one
  * click, so each row is read once, and the new flags are computed once for adjacent messages with equal flags.
  */
+
 import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import { ALL_FLAGS, addKeywords, removeKeywords } from '../../mail/flags.ts';
 import { MAX_KEYWORDS } from '../../mail/limits.ts';
+import { type Flags, type Reader, seenBy, storedFor } from '../../mail/read-marks.ts';
 import type { UidRange, UidSet } from '../../mail/uid-set.ts';
 import type { ChangePort } from '../change-port.ts';
 import { slicesOf } from '../database/existing-uids.ts';
@@ -17,7 +19,8 @@ import type { PlanContext } from '../plan-context.ts';
 import { keywordColumn } from '../queries.ts';
 
 type Port = Pick<ChangePort, 'state' | 'change' | 'record' | 'yieldTurn'>;
-type Flags = Pick<MessageRow, 'flags' | 'keywords'>;
+/** Gives undefined for flags that stay as they are. */
+export type NewFlags = (old: Flags) => Flags | undefined;
 /** Rows of adjacent messages. */
 type Rows = readonly MessageRow[];
 
@@ -25,6 +28,11 @@ interface FlagsRequest {
   readonly folderId: number;
   readonly uids: UidSet;
   readonly change: FlagChange;
+}
+
+interface SliceRequest extends Omit<FlagsRequest, 'uids'> {
+  readonly mailboxId: number;
+  readonly ranges: readonly UidRange[];
 }
 
 interface Group extends Flags {
@@ -37,7 +45,7 @@ export async function changeFlags(
   keywordsInFolder: () => readonly string[],
 ): Promise<readonly MessageRow[]> {
   const { queries } = port.state();
-  folderOrProblem(port.state(), folderId);
+  const { mailboxId } = folderOrProblem(port.state(), folderId);
   const rows: MessageRow[] = [];
   // A command that is recorded must have the same slices on the next copy.
   const isFixed = change.once !== undefined || uids.size === 1;
@@ -47,7 +55,8 @@ export async function changeFlags(
     const part = (change.once?.part ?? 0) + index * CHANGE_SLICE_MESSAGES;
     const once = change.once && { ...change.once, part };
     await port.change((state) => {
-      for (const run of changeSlice(port, state, { folderId, ranges, change: { ...change, once } })) rows.push(...run);
+      const slice = { mailboxId, folderId, ranges, change: { ...change, once } };
+      for (const run of changeSlice(port, state, slice)) rows.push(...run);
     });
   }
   return rows;
@@ -64,7 +73,7 @@ function sliceMessages(keywords: readonly string[]): number {
 function changeSlice(
   port: Port,
   state: PlanContext,
-  { folderId, ranges, change }: Omit<FlagsRequest, 'uids'> & { readonly ranges: readonly UidRange[] },
+  { mailboxId, folderId, ranges, change }: SliceRequest,
 ): readonly Rows[] {
   const { queries } = state;
   const known = knownResponse(state, change.once);
@@ -73,11 +82,11 @@ function changeSlice(
   const meant = ranges.flatMap(({ first, last }) =>
     unchangedRuns(queries.messages(folderId, first, last, CHANGE_SLICE_MESSAGES), change.unchangedSince),
   );
-  const fact = planFlags(folderId, meant, change);
+  const newFlagsOf = newFlagsBy(change, queries.settings.readerOf(mailboxId, change.only?.readerGuid));
+  const fact = planFlags(folderId, meant, newFlagsOf);
   if (fact === undefined) return meant;
   const response = change.once && sameUids(meant.map((rows) => rows.map(({ uid }) => uid)));
   const modseq = port.record([...planCommandRecord(state, change.once, response), fact]);
-  const newFlagsOf = newFlagsBy(change);
   return meant.map((rows) => rows.map((row) => withFlags(row, newFlagsOf(row), modseq)));
 }
 
@@ -96,27 +105,26 @@ function withFlags(row: MessageRow, now: Flags | undefined, modseq: number): Mes
   return now === undefined ? row : { ...row, flags: now.flags, keywords: now.keywords, modseq };
 }
 
-/** Undefined if `change` has no effect on these messages. */
+/** Undefined if none of these messages changes. */
 export function planFlags(
   folderId: number,
   runs: readonly Rows[],
-  change: FlagChange,
+  newFlagsOf: NewFlags,
 ): FactOf<'FlagsChanged'> | undefined {
   const groups = new Map<string, Group>();
-  const newFlagsOf = newFlagsBy(change);
   for (const rows of runs) groupRun(groups, rows, newFlagsOf);
   return groups.size === 0 ? undefined : { type: 'FlagsChanged', folderId, groups: [...groups.values()] };
 }
 
 /** Neighbours with the same new flags share a range of the record. */
-function groupRun(groups: Map<string, Group>, rows: Rows, newFlagsOf: (row: Flags) => Flags | undefined): void {
+function groupRun(groups: Map<string, Group>, rows: Rows, newFlagsOf: NewFlags): void {
   let before: Flags | undefined;
   let range = { first: 0, last: 0 };
   for (const row of rows) {
     const now = newFlagsOf(row);
     if (now !== undefined && (before === undefined || !areSame(now, before))) {
       const key = `${now.flags} ${keywordColumn(now.keywords)}`;
-      const group = groups.get(key) ?? { ranges: [], ...now };
+      const group = groups.get(key) ?? { ranges: [], flags: now.flags, keywords: now.keywords };
       range = { first: row.uid, last: row.uid };
       group.ranges.push(range);
       groups.set(key, group);
@@ -126,12 +134,13 @@ function groupRun(groups: Map<string, Group>, rows: Rows, newFlagsOf: (row: Flag
   }
 }
 
-/** The returned function gives undefined for flags that stay as they are. */
-function newFlagsBy(change: FlagChange): (old: Flags) => Flags | undefined {
+/** `start` gives the flags to which the change applies, if they are not the old ones. */
+export function newFlagsBy(change: FlagChange, reader?: Reader, start = (old: Flags) => old): NewFlags {
   let last: { readonly old: Flags; readonly now: Flags | undefined } | undefined;
   return (old) => {
     if (last === undefined || !areSame(old, last.old)) {
-      const now = permittedFlags(old, change);
+      const stored = start(old);
+      const now = storedFor(permittedFlags(seenBy(stored, reader), change), reader, stored);
       last = { old, now: areSame(old, now) ? undefined : now };
     }
     return last.now;

@@ -2,7 +2,9 @@
  * Changes the flags and folders of messages within one mailbox in one step, or not at all. Additions are recorded
  * before removals, so a log that ends within the change never has a message in no folder.
  */
+
 import { temporaryProblem } from '../../base/problem.ts';
+import { storedFor } from '../../mail/read-marks.ts';
 import type { ChangePort } from '../change-port.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
@@ -10,9 +12,9 @@ import { folderOrProblem } from '../folders/plan-folders.ts';
 import type { CopyResult, FlagMask, Folder, MessageRow } from '../mail-types.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { keywordColumn } from '../queries.ts';
-import { planFlags } from './change-flags.ts';
+import { newFlagsBy, planFlags } from './change-flags.ts';
 import { planOrigins } from './origins.ts';
-import { planCopy, planHiddenRemoval, planRemoval } from './plan-messages.ts';
+import { copiedFlags, planCopy, planHiddenRemoval, planRemoval } from './plan-messages.ts';
 import { checkQuota } from './quota.ts';
 import { planSaved } from './save-dates.ts';
 import { planSupersededByCopy } from './sent-copies.ts';
@@ -71,11 +73,12 @@ function planNewFlags({ queries }: PlanContext, { folder, messages }: MessageEdi
     if (row?.modseq === modseq) return row;
     throw temporaryProblem('MessageChanged', 'Cannot change the message: another session has changed it. Try again.');
   };
+  const reader = queries.settings.readerOf(folder.mailboxId, only.readerGuid);
   const alike = Map.groupBy(messages, ({ flags, keywords }) => `${flags} ${keywordColumn(keywords)}`);
   const groups = [...alike.values()].flatMap((wanted) => {
     const { flags, keywords } = wanted[0] as MessageRow;
     const change = { operation: 'replace', flags, keywords, only } as const;
-    return planFlags(folder.id, adjacent(wanted.map(current)), change)?.groups ?? [];
+    return planFlags(folder.id, adjacent(wanted.map(current)), newFlagsBy(change, reader))?.groups ?? [];
   });
   return groups.length === 0 ? [] : [{ type: 'FlagsChanged', folderId: folder.id, groups }];
 }
@@ -98,12 +101,16 @@ function planFiling(state: PlanContext, edit: MessageEdit, { id }: Folder, right
   const [source, target] = [folderOrProblem(state, edit.folder.id), folderOrProblem(state, id)];
   const type = edit.isLeaving && edit.targets.at(-1)?.id === id ? 'MessagesMoved' : 'MessagesCopied';
   const sourceUids = edit.messages.map(({ uid }) => uid);
-  const copies = edit.messages.map((row, index) => ({ ...row, uid: target.uidNext + index }));
-  const kept = rights(target);
-  const only = { flags: ~kept.flags, keywords: !kept.keywords };
+  const [{ queries }, keeps] = [state, rights(target)];
+  const reader = queries.settings.readerOf(source.mailboxId, keeps.readerGuid);
+  const copies = edit.messages.map((row, index) => {
+    const stored = reader && storedFor(row, reader, queries.message(source.id, row.uid));
+    return { ...row, ...stored, uid: target.uidNext + index };
+  });
+  const newFlagsOf = copiedFlags(queries, source, target, keeps);
   const facts = [
     planCopy(state, type, { source, target, uids: sourceUids }),
-    planFlags(id, [copies], { operation: 'replace', flags: 0, keywords: [], only }),
+    newFlagsOf && planFlags(id, [copies], newFlagsOf),
     ...planSaved(state, target, copies.length),
     ...planOrigins(state.queries, { source, target, uids: sourceUids }),
   ].filter((fact) => fact !== undefined);

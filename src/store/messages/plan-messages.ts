@@ -1,7 +1,9 @@
 /** Plans appends, removals and copies as facts. It runs on the active copy, in the same step that applies them. */
+
 import { Problem } from '../../base/problem.ts';
 import { ALL_FLAGS } from '../../mail/flags.ts';
 import { encodeStructure } from '../../mail/message/structure/structure-codec.ts';
+import { type Flags, seenBy, storedFor } from '../../mail/read-marks.ts';
 import { sizeOf } from '../../mail/transit/delivery.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
@@ -13,7 +15,7 @@ import type { FlagMask, Folder, NewMessage } from '../mail-types.ts';
 import type { MailboxQuota } from '../mailbox-state.ts';
 import type { PlanContext } from '../plan-context.ts';
 import type { Queries } from '../queries.ts';
-import { planFlags, sortedKeywords } from './change-flags.ts';
+import { type NewFlags, newFlagsBy, planFlags, sortedKeywords } from './change-flags.ts';
 import { checkQuota, checkUidsLeft, fitsQuota, type Growth, quotaOf } from './quota.ts';
 import { fitsInTrash, fitsOutsideTrash, isTrash } from './trash.ts';
 
@@ -99,17 +101,30 @@ export function planCopy(
   return { type, sourceFolderId: source.id, targetFolderId: target.id, pairs };
 }
 
-/** Clears the flags that the copies may not keep, by their future UIDs. Undefined if there are none. */
+/** Sets the flags of the copies, by their future UIDs. Undefined if they keep those of the originals. */
 export function planCopiedFlags(
   queries: Queries,
   { source, target, uids }: CopyPlan,
   keeps: FlagMask | undefined,
 ): FactOf<'FlagsChanged'> | undefined {
-  if (keeps === undefined || (keeps.flags === ALL_FLAGS && keeps.keywords)) return undefined;
+  const newFlagsOf = keeps && copiedFlags(queries, source, target, keeps);
+  if (newFlagsOf === undefined) return undefined;
   const rows = runsOf(uids).flatMap(({ first, last }) => queries.messages(source.id, first, last, uids.length));
-  const copies = rows.map((row, index) => ({ ...row, uid: target.uidNext + index }));
+  return planFlags(target.id, [rows.map((row, index) => ({ ...row, uid: target.uidNext + index }))], newFlagsOf);
+}
+
+/**
+ * A copy loses the flags that the user may not set. Within a mailbox it keeps the read marks of all users, and in
+ * another only hers. Undefined if no copy can differ from its original.
+ */
+export function copiedFlags(queries: Queries, source: Folder, target: Folder, keeps: FlagMask): NewFlags | undefined {
+  const [from, to] = [source, target].map(({ mailboxId }) => queries.settings.readerOf(mailboxId, keeps.readerGuid));
+  const isWithin = source.mailboxId === target.mailboxId;
+  const keepsMarks = isWithin ? to?.isPrivate !== false : (from ?? to) === undefined;
+  if (keepsMarks && keeps.flags === ALL_FLAGS && keeps.keywords) return undefined;
   const only = { flags: ALL_FLAGS & ~keeps.flags, keywords: !keeps.keywords };
-  return planFlags(target.id, [copies], { operation: 'replace', flags: 0, keywords: [], only });
+  const carried = (row: Flags): Flags => (isWithin ? seenBy(row) : storedFor(seenBy(row, from), to));
+  return newFlagsBy({ operation: 'replace', flags: 0, keywords: [], only }, to, keepsMarks ? undefined : carried);
 }
 
 /** Problem('MailboxFull' | 'FolderFull') */

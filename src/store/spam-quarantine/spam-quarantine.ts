@@ -15,7 +15,7 @@ import type { ChangePort } from '../change-port.ts';
 import type { Fact } from '../facts.ts';
 import { PIECE_SIZES } from '../limits.ts';
 import type { Folder, Mailbox, MessageRow } from '../mail-types.ts';
-import { planFlags } from '../messages/change-flags.ts';
+import { newFlagsBy, planFlags } from '../messages/change-flags.ts';
 import { planRemoval } from '../messages/plan-messages.ts';
 import type { StoredMessages } from '../messages/stored-messages.ts';
 import { outboxRefusal, planLeaving } from '../outbox/plan-outgoing.ts';
@@ -112,7 +112,7 @@ export class SpamQuarantine {
     if (held === undefined || recipients.length === 0) return { marks: [], removal: [] };
     const { folder, row } = held;
     const keywords = recipients.map(({ keyword }) => keyword);
-    const marked = planFlags(folder.id, [[row]], { operation: 'add', flags: 0, keywords });
+    const marked = planFlags(folder.id, [[row]], newFlagsBy({ operation: 'add', flags: 0, keywords }));
     const isLast = recipients.length === held.recipients.length;
     const removal = isLast ? [planRemoval(state, folder, [{ first: row.uid, last: row.uid }])] : [];
     return { result: { ...held, recipients }, marks: marked === undefined ? [] : [marked], removal };

@@ -1,10 +1,12 @@
 /** Exports one mailbox of a restored copy as a Maildir (maildir-writer.ts), without touching the live mailbox. */
+
 import { join } from 'node:path';
 import { runToEnd } from '../../base/async/turns.ts';
 import { Problem } from '../../base/problem.ts';
 import { isMailFolder } from '../../mail/collection-names.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
+import { seenBy } from '../../mail/read-marks.ts';
 import { FilePackDevice } from '../../platform/disk/packs/pack-device.ts';
 import { Packs } from '../../store/bodies/packs.ts';
 import { CollectionIndex } from '../../store/collections/collection-index.ts';
@@ -76,7 +78,7 @@ function exportFolder(parts: Parts, stored: Folder, writer: MaildirWriter): void
   const folder = writer.folder(name, { uidValidity, uidNext, uidlOf });
   for (let first = 1; ; ) {
     const rows = parts.queries.messages(id, first, MAX_UID, PAGE_ROWS);
-    for (const row of rows) folder.add({ ...row, bytes: bytesOf(parts, row.bodyId) });
+    for (const row of rows) folder.add({ ...seenBy(row), bytes: bytesOf(parts, row.bodyId) });
     const last = rows.at(-1);
     if (last === undefined) return folder.close();
     first = last.uid + 1;

@@ -114,6 +114,7 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
       'GrantSendOnBehalfTo',
       'MessageCopyForSentAsEnabled',
       'MessageCopyForSendOnBehalfEnabled',
+      'PerUserReadStateEnabled',
     ],
   },
   'Set-MailboxAutoReplyConfiguration': {

@@ -39,8 +39,12 @@ export class Client {
     return `"${this.#prefix}${path}"`;
   }
 
-  /** IMAP does not give the id of a folder that is listed but unreadable, so that is taken from `ownersFolders`. */
   async fetchAll(ownersFolders: readonly FetchedFolder[]): Promise<void> {
+    this.folders = await this.fetch(ownersFolders);
+  }
+
+  /** IMAP does not give the id of a folder that is listed but unreadable, so that is taken from `ownersFolders`. */
+  async fetch(ownersFolders: readonly FetchedFolder[]): Promise<FetchedFolder[]> {
     const folders: FetchedFolder[] = [];
     for (const { line } of await this.#lines(`LIST "" ${this.quoted('*')}`)) {
       if (/\\Noselect|\\NonExistent/i.test(line)) continue;
@@ -49,7 +53,9 @@ export class Client {
       if (opened.status === 'OK') {
         const id = capture(opened.untagged.map((each) => each.line).join(), /MAILBOXID \((.+?)\)/);
         const fetched = await this.#lines('UID FETCH 1:* (EMAILID THREADID FLAGS RFC822.SIZE BODY.PEEK[])');
-        folders.push({ id, path, messages: fetched.map(messageOf) });
+        const messages = fetched.map(messageOf);
+        await this.#checkUnseen(path, messages);
+        folders.push({ id, path, messages });
       } else {
         const known = ownersFolders.find((each) => each.path === path);
         folders.push({ ...present(known, opened.line), messages: [] });
@@ -58,7 +64,18 @@ export class Client {
     // The server would end the session when its selected folder is deleted.
     await this.#lines('EXAMINE INBOX');
     await this.#lines('UNSELECT');
-    this.folders = folders;
+    return folders;
+  }
+
+  /** The folder is selected. */
+  async #checkUnseen(path: string, messages: FetchedFolder['messages']): Promise<void> {
+    const uids = messages.filter(({ flags }) => !flags.includes('\\Seen')).map(({ uid }) => uid);
+    const replies = [await this.#lines('UID SEARCH UNSEEN'), await this.#lines(`STATUS ${this.quoted(path)} (UNSEEN)`)];
+    const text = replies.flatMap((lines) => lines.map(({ line }) => line.trim())).join('\n');
+    assert.deepEqual(
+      [capture(text, /SEARCH ?(.*)/), capture(text, /UNSEEN (\d+)/)],
+      [uids.join(' '), `${uids.length}`],
+    );
   }
 
   async #lines(command: string): Promise<readonly Untagged[]> {

@@ -1,25 +1,19 @@
 /** One seeded sequence of changes by a mailbox's owner and a grantee, with real IMAP sessions and JMAP on one store. */
 
-import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import { setImmediate as yieldTurn } from 'node:timers/promises';
-import { allSessions } from '../../../src/access/all-sessions.ts';
 import { backgroundLimits } from '../../../src/base/async/background-runner.ts';
-import { silentLogger } from '../../../src/base/logger.ts';
 import { type Random, SeededRandom } from '../../../src/base/random.ts';
-import { MemoryNetwork } from '../../../src/base/testing/memory-network.ts';
-import { decodeHello } from '../../../src/copy-api/copy-protocol.ts';
 import { JmapWorld, type TestUser } from '../../../src/jmap/testing/jmap-world.ts';
 import { folderObjectId } from '../../../src/mailbox/account/object-ids.ts';
-import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
-import { directLine, type ImapLine } from '../../../src/sim/clients/imap-connection.ts';
 import { oneOf } from '../../../src/sim/faults/fault.ts';
 import { emailLimits } from '../../../src/store/emails/limits.ts';
+import { openImap } from '../direct-imap.ts';
 import { Caches } from './caches.ts';
 import { Actor, folderChanges, GRANTEE, messageChanges } from './changes.ts';
 import { Client } from './client.ts';
 import { addOldMail, EarlyClient } from './early-client.ts';
+import { ReadMarks } from './read-marks.ts';
 
 const STEPS = 20;
 /** They come first, while the index is incomplete. */
@@ -46,14 +40,17 @@ export async function runSequence(t: TestContext, seed: number, accepted: Set<st
     };
   };
   const [owner, grantee] = [join(jo), join(await world.addUser(GRANTEE))];
+  // Every other sequence uses read marks for each user.
+  const marks = new ReadMarks(jo, [owner.client, grantee.client], new SeededRandom(~seed >>> 0), log);
   const recordCount = (): number => world.groups[0].journal.records.length;
   // The log's lengths after the last few changes. A lossy failover returns to one of them.
   let cuts: number[] = [];
   const change = async (): Promise<void> => {
     const { actor } = grantee.client.folders.length > 0 && random.below(4) === 0 ? grantee : owner;
     const { name, run } = oneOf(random, weighted);
+    if (seed % 2 === 0) await marks.maybeSwitch();
     log.push(`${name}:`);
-    if (await run(actor)) accepted.add(name);
+    if (await marks.by(actor.client, () => run(actor))) accepted.add(name);
     if (name in folderChanges) grantee.caches.allowReload();
     cuts = [...cuts.slice(-2 * MAX_CHANGES_PER_STEP), recordCount()];
   };
@@ -115,19 +112,4 @@ async function buildSome({ clock }: JmapWorld, { store, mailbox }: TestUser, ran
     await yieldTurn();
     await clock.advance(backgroundLimits.pauseMs);
   }
-}
-
-async function openImap({ clock }: JmapWorld, { store, mailbox }: TestUser): Promise<ImapLine> {
-  const openFile = () => assert.fail('Short messages need no file');
-  const sessions = allSessions({ clock, logger: silentLogger, yieldTurn, openFile, searchReader: searchHere });
-  sessions.serve(store);
-  const network = new MemoryNetwork();
-  network
-    .host('node')
-    .listen('node/imap', (channel) => channel.onFrame((hello) => sessions.join(channel, decodeHello(hello))));
-  const channel = await network.host('client').connect('node/imap', 1_000);
-  const restMark = randomBytes(16).toString('hex');
-  const line = directLine(channel, { clock, timeoutMs: 1_000, mailboxId: mailbox.id, restMark });
-  assert.equal((await line.ready).status, 'OK');
-  return line;
 }

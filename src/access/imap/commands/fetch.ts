@@ -71,7 +71,7 @@ export async function printMessages(
   const download = sections > 0 ? selected.download : undefined;
   download?.begin(uids, items.some(isWholeMessage) ? 'whole' : 'part');
   let unwatched = 0;
-  for (const row of messageRows(session.store, selected, uids)) {
+  for (const row of messageRows(session.account, selected, uids)) {
     const loading = download?.reach(row);
     if (loading !== undefined) {
       await loading;
@@ -106,13 +106,13 @@ function sendVanishedOfSet(
 
 /** Filters `uids` without reading the rows of unchanged messages. */
 async function changedOf(
-  { store, slice }: SessionContext,
+  { account, store, slice }: SessionContext,
   { folder }: SelectedFolder,
   uids: Uint32Array,
   { sinceModseq }: ChangedSince,
 ): Promise<Uint32Array> {
   const changed = new Set<number>();
-  for (const rows of changedPages(store, folder.id, ownModseq(store, folder.id, sinceModseq), (uids[0] ?? 1) - 1)) {
+  for (const rows of changedPages(account, folder.id, ownModseq(store, folder.id, sinceModseq), (uids[0] ?? 1) - 1)) {
     for (const { uid } of rows) changed.add(uid);
     await slice.step();
   }

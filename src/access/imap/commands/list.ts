@@ -83,7 +83,7 @@ async function run(session: SessionContext, args: ListArguments): Promise<Comple
   for (const listed of fitting) {
     // RFC 5258 3.5: an unselected name is listed only if it has selected descendants that the response omits.
     const standsForOthers = aboveLeftOut.has(listed.name.normalize('NFC'));
-    if (standsForOthers || isSelected(listed, args, session)) print(session, listed, args);
+    if (standsForOthers || isSelected(listed, args, session)) await print(session, listed, args);
     await session.out.flushIfLarge();
     if (session.slice.isOver()) await session.slice.step();
   }
@@ -99,12 +99,12 @@ function isSelected(
   return select.has('SUBSCRIBED') ? subscribed : (folder ?? elsewhere) !== undefined || isOnlyName;
 }
 
-function print(session: SessionContext, listed: ListedFolder, args: ListArguments): void {
+async function print(session: SessionContext, listed: ListedFolder, args: ListArguments): Promise<void> {
   const childInfo = args.select.has('RECURSIVEMATCH') && listed.hasSubscribedBelow;
   const info = childInfo ? ' ("CHILDINFO" ("SUBSCRIBED"))' : '';
   session.out.text(`${printListed(session, 'LIST', attributesOf(listed, args, session), listed.name)}${info}\r\n`);
   if (args.status.length > 0 && listed.folder !== undefined && session.account.rightsIn(listed.folder).includes('r')) {
-    session.out.text(printStatus(session, listed.folder, args.status));
+    session.out.text(await printStatus(session, listed.folder, args.status));
   } else if (listed.elsewhere?.status) {
     if (args.status.includes('HIGHESTMODSEQ')) enableCondstore(session);
     session.out.text(listed.elsewhere.status);

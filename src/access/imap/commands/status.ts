@@ -7,8 +7,8 @@ export const status = defineCommand({
   name: 'STATUS',
   parse: (args) => ({ name: readFolderName(args), items: readStatusItems(args) }),
   folderName: ({ name }) => name,
-  run: (session, { name, items }) => {
-    session.out.text(printStatus(session, existingFolder(session, name, { needs: 'r' }), items));
+  run: async (session, { name, items }) => {
+    session.out.text(await printStatus(session, existingFolder(session, name, { needs: 'r' }), items));
     return {};
   },
 });

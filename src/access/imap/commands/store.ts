@@ -66,10 +66,14 @@ async function run(session: SessionContext, args: StoreArguments, numbering: Num
     const once = isConditional && session.once ? { ...session.once, part: start } : undefined;
     const rows = await session.account.changeFlags(selected.folder, UidSet.of(part), { ...change, once });
     changed += rows.length;
-    if (isConditional) modified.push(...leftAlone(session, selected, part, rows));
-    for (const row of rows) selected.announcedFlags.announceNew(row.keywords);
+    const failed = isConditional ? leftAlone(session, selected, part, rows) : [];
+    modified.push(...failed.map(({ uid }) => uid));
+    // Other users' read marks raise a MODSEQ unannounced, and the client needs the new one to try again.
+    const reported = session.account.messages.readerIn(selected.folder.mailboxId) === undefined ? [] : failed;
+    for (const row of [...rows, ...reported]) selected.announcedFlags.announceNew(row.keywords);
     if (silent) noteSilently(selected, rows, told);
     if (!silent || session.enabled.condstore) printRows(session, selected, rows, { numbering, silent });
+    printRows(session, selected, reported, { numbering, silent: false });
     await session.out.flushIfLarge();
     await session.slice.step();
   }
@@ -82,13 +86,13 @@ async function run(session: SessionContext, args: StoreArguments, numbering: Num
 
 /** The messages that still exist, but failed the UNCHANGEDSINCE test. */
 function leftAlone(
-  { store }: SessionContext,
+  { account }: SessionContext,
   { folder }: SelectedFolder,
   asked: Uint32Array,
   rows: readonly MessageRow[],
-): Uint32Array {
+): MessageRow[] {
   const done = new Set(rows.map(({ uid }) => uid));
-  return asked.filter((uid) => !done.has(uid) && store.message(folder.id, uid) !== undefined);
+  return Array.from(asked).flatMap((uid) => (done.has(uid) ? [] : (account.messages.row(folder.id, uid) ?? [])));
 }
 
 /** Flags that the user may not change are skipped. If that is all of them, the command fails (RFC 4314 4). */

@@ -57,9 +57,10 @@ export class Notifier {
     await this.#send(printClosed(this.#session, this.#outline));
     for (const place of this.#outline.folders.values()) {
       if (!isWatched(place) || place.folder === undefined) continue;
-      this.#known.set(place.folder.id, place.folder);
+      const folder = await this.#session.account.messages.counted(place.folder);
+      this.#known.set(folder.id, folder);
       // RFC 5465 3.1: the MODSEQ is included whether or not the client has enabled CONDSTORE.
-      if (filters.tellsStatus) await this.#sendStatus(place, place.folder, place.events.has('FlagChange'));
+      if (filters.tellsStatus) await this.#sendStatus(place, folder, place.events.has('FlagChange'));
     }
   }
 
@@ -119,9 +120,15 @@ export class Notifier {
   async #catchUp({ said, lsn, digest }: NotifyResumeState): Promise<void> {
     const outline = (await this.#begin(this.#filters ?? NO_FILTERS, said)) ? this.#outline : undefined;
     if (outline?.digest !== digest) return this.#overflow();
-    for (const [id, { folder }] of outline.folders)
-      if (folder !== undefined && folder.highestModseq <= lsn) this.#known.set(id, folder);
+    for (const { folder } of outline.folders.values())
+      if (folder !== undefined && folder.highestModseq <= lsn) await this.#resumeFolder(folder);
     await this.#sendMessageEvents(outline, outline.folders.keys());
+  }
+
+  /** A folder that changes while it is counted stays unknown, so that the client gets a STATUS. */
+  async #resumeFolder(known: Folder): Promise<void> {
+    const folder = await this.#session.account.messages.counted(known);
+    if (folder.highestModseq === known.highestModseq) this.#known.set(folder.id, folder);
   }
 
   /** RFC 5465 5.8 */
@@ -135,7 +142,8 @@ export class Notifier {
     const { store, account, enabled, slice } = this.#session;
     for (const id of folderIds) {
       const [place, known] = [folders.get(id), this.#known.get(id)];
-      const folder = place !== undefined && isWatched(place) ? store.folderById(id) : undefined;
+      const stored = place !== undefined && isWatched(place) ? store.folderById(id) : undefined;
+      const folder = stored && (await account.messages.counted(stored));
       this.#known.delete(id);
       if (place === undefined || folder === undefined || !mayWatch(account, folder)) continue;
       this.#known.set(id, folder);

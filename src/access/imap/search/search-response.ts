@@ -106,7 +106,7 @@ function returnedOf(uids: Uint32Array, places: Uint32Array | undefined, returns:
 async function highestModseq(session: SessionContext, uids: Uint32Array): Promise<number> {
   enableCondstore(session);
   let [highest, count] = [0, 0];
-  for (const { modseq } of messageRows(session.store, session.selectedFolder(), uids)) {
+  for (const { modseq } of messageRows(session.account, session.selectedFolder(), uids)) {
     highest = Math.max(highest, modseq);
     if (++count % NUMBERS_A_LOOK === 0) await session.slice.step();
   }
