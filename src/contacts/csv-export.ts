@@ -2,7 +2,7 @@
 import type { Card } from './card.ts';
 import { contactOf } from './contact.ts';
 import type { Contact, ContactType } from './contact-schema.ts';
-import { splitValue, unescapeText } from './property.ts';
+import { categoriesOf, type Memberships, membersOf } from './group.ts';
 
 const TEXT_COLUMNS = {
   'First Name': 'givenName',
@@ -48,8 +48,12 @@ const COLUMNS = [
 /** Excel and Outlook recognise UTF-8 by the byte order mark. */
 export const CSV_HEADER = `\ufeff${COLUMNS.join(',')}\r\n`;
 
-/** Email addresses, numbers and postal addresses for which no column is left are added to the note. */
-export function csvRowOf(card: Card): string {
+/**
+ * Email addresses, numbers and postal addresses for which no column is left are added to the note. A group has no row,
+ * which would be read as a person. Its name is a category of its members.
+ */
+export function csvRowOf(card: Card, memberships?: Memberships): string {
+  if (membersOf(card) !== undefined) return '';
   const contact = contactOf(card);
   const cells = new Map<string, string>(Object.entries(TEXT_COLUMNS).map(([title, field]) => [title, contact[field]]));
   const rest = [
@@ -57,10 +61,9 @@ export function csvRowOf(card: Card): string {
     ...contact.phones.flatMap(({ type, value }) => fill(cells, PHONE_COLUMNS[type], value, `Phone (${type})`)),
     ...contact.addresses.flatMap((address) => fillAddress(cells, address)),
   ];
-  const categories = card.properties.flatMap(({ name, value }) =>
-    name === 'CATEGORIES' ? splitValue(value, ',') : [],
-  );
-  cells.set('Categories', categories.map(unescapeText).join(';'));
+  const emails = contact.emails.map(({ value }) => value);
+  const categories = new Set([...categoriesOf(card), ...(memberships?.of(card.uid, emails) ?? [])]);
+  cells.set('Categories', [...categories].join(';'));
   cells.set('Notes', [contact.note, ...rest].filter(Boolean).join('\n'));
   return `${COLUMNS.map((title) => cellOf(cells.get(title) ?? '')).join(',')}\r\n`;
 }

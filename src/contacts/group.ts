@@ -22,6 +22,34 @@ export function categoriesOf({ properties }: Pick<Card, 'properties'>): string[]
   return lists.flatMap(({ value }) => splitValue(value, ',').map((each) => unescapeText(each).trim())).filter(Boolean);
 }
 
+/** Clients write a UID with or without its prefix, and in either case. */
+const memberKey = (uri: string): string => uri.toLowerCase().replace(/^urn:uuid:/, '');
+
+/** The groups of an address book, by their members. */
+export class Memberships {
+  readonly #groups = new Map<string, { readonly uid: string; readonly label: string }[]>();
+
+  /** It ignores a card that is no group. */
+  add(card: Card): void {
+    const label = unescapeText(card.properties.find(({ name }) => name === 'FN')?.value ?? '');
+    const group = { uid: card.uid, label };
+    for (const key of membersOf(card)?.map(memberKey) ?? [])
+      if (!this.#groups.get(key)?.push(group)) this.#groups.set(key, [group]);
+  }
+
+  /** The names of the groups that list a contact by its UID or an address, also through other groups. */
+  of(uid: string, emails: readonly string[]): string[] {
+    const keys = new Set([uid, ...emails.map((email) => `mailto:${email}`)].map(memberKey));
+    const labels = new Set<string>();
+    for (const key of keys)
+      for (const group of this.#groups.get(key) ?? []) {
+        keys.add(memberKey(group.uid));
+        labels.add(group.label);
+      }
+    return [...labels];
+  }
+}
+
 export interface GroupEdit {
   readonly label: string;
   readonly add: readonly string[];

@@ -48,6 +48,11 @@ export function derivedUid(content: string): string {
     .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
 
+/** Whether the card's UID derives from all the rest of this text, as that of a CSV row does. */
+export function hasDerivedUid(text: string, uid: string): boolean {
+  return derivedUid(text.replace(`UID:${uid}`, 'UID:')) === uid;
+}
+
 /** The card as an object if the server would accept it, and otherwise as a skip. */
 export function cardEntry(line: number, name: string, text: string): FileEntry {
   try {

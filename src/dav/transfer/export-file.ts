@@ -2,18 +2,35 @@
 import { joinCalendar } from '../../calendar/files/ics-file.ts';
 import { parseCard } from '../../contacts/card.ts';
 import { CSV_HEADER, csvRowOf } from '../../contacts/csv-export.ts';
-import type { ListedCollection, ListedObject } from '../protocol.ts';
+import { GROUP_PROPERTIES, Memberships } from '../../contacts/group.ts';
+import type { DavClient } from '../front/dav-client.ts';
+import type { ListedCollection, ListedObject, Target } from '../protocol.ts';
 import type { FileFormat } from './read-file.ts';
 
-export async function* joinFile(
+const GROUP_DATA = { card: { properties: ['UID', 'FN', ...GROUP_PROPERTIES].map((name) => ({ name })) } };
+
+/** Reads the collection and joins it. For CSV it first reads the groups, which their members' rows name. */
+export async function* exportCollection(
+  dav: DavClient,
+  target: Target,
   format: FileFormat,
+  properties: Partial<ListedCollection['properties']>,
+): AsyncGenerator<string> {
+  const texts = textsOf(dav.query({ ...target, data: {} }));
+  if (format !== 'csv') return yield* joinFile(format, properties, texts);
+  yield CSV_HEADER;
+  const memberships = new Memberships();
+  for await (const text of textsOf(dav.query({ ...target, data: GROUP_DATA }))) memberships.add(parseCard(text));
+  for await (const text of texts) yield csvRowOf(parseCard(text), memberships);
+}
+
+export async function* joinFile(
+  format: Exclude<FileFormat, 'csv'>,
   { displayName, colour }: Partial<ListedCollection['properties']>,
   texts: AsyncIterable<string> | Iterable<string>,
 ): AsyncGenerator<string> {
   if (format === 'ics') return yield* joinCalendar(texts, { name: displayName, colour });
-  if (format === 'csv') yield CSV_HEADER;
-  for await (const text of texts)
-    yield format === 'csv' ? csvRowOf(parseCard(text)) : `${text.trim().replace(/\r\r?\n?|\n/g, '\r\n')}\r\n`;
+  for await (const text of texts) yield `${text.trim().replace(/\r\r?\n?|\n/g, '\r\n')}\r\n`;
 }
 
 /** A query returns an object again if it is changed meanwhile. The file keeps the first version. */

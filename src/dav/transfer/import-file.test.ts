@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { DEFAULT_ADDRESS_BOOK, DEFAULT_CALENDAR } from '../../mail/collection-names.ts';
 import type { Target } from '../protocol.ts';
 import { cardText, eventText, readAll, startDavWorld, targetOf } from '../testing/dav-world.ts';
-import { joinFile, textsOf } from './export-file.ts';
+import { exportCollection } from './export-file.ts';
 import { importItems } from './import-file.ts';
 import { transferLimits } from './limits.ts';
 import { type FileFormat, readFile } from './read-file.ts';
@@ -20,7 +20,7 @@ async function start(t: TestContext) {
     return [added, updated, unchanged, ...skipped.map(({ line, reason }) => `${line}: ${reason}`)];
   };
   const exported = async (target: Target, format: FileFormat) =>
-    (await Array.fromAsync(joinFile(format, {}, textsOf(client.query({ ...target, data: {} }))))).join('');
+    (await Array.fromAsync(exportCollection(client, target, format, {}))).join('');
   return { world, client, anna, bring, exported, calendar: targetOf(anna), book: targetOf(anna, DEFAULT_ADDRESS_BOOK) };
 }
 
@@ -92,6 +92,33 @@ test('import: an older version: is skipped, and any other replaces the stored on
     assert.deepEqual([count, /newer version/.test(String(reason))], [updated, true], text);
   }
   assert.equal(anna.store.deletedItems.list(anna.mailbox.id, 10).length, 4);
+});
+
+test('import: the same contact file after an edit: the edit stays, whatever the file lacks', async (t) => {
+  const { world, client, bring, book } = await start(t);
+  const files = ['Name\nAda', cardText('c', 'Bea'), cardText('', 'Cy').replace('UID:\r\n', '')];
+  for (const file of files) await bring(book, file);
+  for (const { name, text = '' } of await readAll(world, book)) {
+    // The last release gave imported cards other names.
+    if (text.includes('Ada')) await client.call('remove', { ...book, name });
+    const edited = text.replace('END:VCARD', 'NOTE:Mine\r\nEND:VCARD');
+    await client.call('put', { ...book, name: text.includes('Ada') ? 'older.vcf' : name, text: edited });
+  }
+  for (const file of files) assert.match((await bring(book, file)).join(), /^0,0,0,\d: .*edited since/);
+  assert.equal((await readAll(world, book)).filter(({ text }) => text?.includes('NOTE:Mine')).length, 3);
+  assert.deepEqual(await bring(book, cardText('c', 'Bea Berg')), [0, 1, 0]);
+});
+
+test('export: groups in a CSV file: are categories of their members, and no people', async (t) => {
+  const { bring, exported, book } = await start(t);
+  const group = (uid: string, ...members: string[]) =>
+    cardText(uid, uid, 'X-ADDRESSBOOKSERVER-KIND:group', ...members.map((uri) => `X-ADDRESSBOOKSERVER-MEMBER:${uri}`));
+  const people = cardText('a', 'Ada', 'CATEGORIES:Golf') + cardText('b', 'Bea', 'EMAIL:Bea@b.test');
+  const groups = group('Board', 'urn:uuid:A', 'All') + group('All', 'Board', 'mailto:bea@b.test');
+  await bring(book, people + groups + cardText('c', 'Cy'));
+  const rows = (await exported(book, 'csv')).trim().split('\r\n').slice(1);
+  const cells = rows.map((row) => row.split(',').filter(Boolean).join(' '));
+  assert.deepEqual(cells.sort(), ['Ada "Golf;Board;All"', 'Bea Bea@b.test "All;Board"', 'Cy']);
 });
 
 test('export: by a user with a share: private events are masked at every level', async (t) => {

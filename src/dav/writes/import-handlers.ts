@@ -2,6 +2,7 @@
 
 import { isProblem, Problem } from '../../base/problem.ts';
 import { type CalendarObject, parseCalendarObject } from '../../calendar/calendar-object.ts';
+import { hasDerivedUid } from '../../contacts/imported-file.ts';
 import { isScheduled } from '../../mail/collection-names.ts';
 import type { CollectionIndex } from '../../store/collections/collection-index.ts';
 import type { ObjectEntry } from '../../store/collections/object-entry.ts';
@@ -105,15 +106,24 @@ function isChange({ collection, index, mayReplace }: Batch, previous: ObjectEntr
   const stored = index.text(previous);
   if (contentOf(stored) === contentOf(text)) return false;
   if (!mayReplace) throw refusal('the mailbox has another version of it, which is kept');
+  // Many contact files have no time stamps. A card that began as this very text has been edited since.
+  if (previous.name === cardName(text) || hasDerivedUid(text, previous.uid))
+    throw refusal('it was imported before and has been edited since. The edited version is kept');
   const place = collection.kind === 'calendar' ? 'calendar' : 'address book';
   if (isOlder(text, stored)) throw refusal(`the ${place} has a newer version of it`);
   return true;
 }
 
+/** An imported card is named after its first text, so that a later import can recognise that text. */
+function cardName(text: string): string {
+  return `${etagOf(text)}.vcf`;
+}
+
 /** The name is a hash, because a UID may have any characters and length. */
-function freeName(index: CollectionIndex, { uid, summary }: NewObject, key: string): string {
-  const nameOf = (text: string): string => `${etagOf(text)}.${summary === undefined ? 'vcf' : 'ics'}`;
-  return index.get(nameOf(uid)) === undefined ? nameOf(uid) : nameOf(key + uid);
+function freeName(index: CollectionIndex, { uid, summary, text }: NewObject, key: string): string {
+  const nameOf = (salt: string): string =>
+    summary === undefined ? cardName(salt + text) : `${etagOf(salt + uid)}.ics`;
+  return nameOf(index.get(nameOf('')) === undefined ? '' : key);
 }
 
 function refusal(state: string): Problem {

@@ -121,11 +121,11 @@ async function exportFile({ request, reply, dav, target, format, logger }: Excha
   const properties = collections.find((each) => each.kind === kind && each.name === name)?.properties;
   if (properties === undefined)
     throw new Problem('NotFound', 'Cannot export the collection: it does not exist, or you have no access.');
-  const { joinFile, textsOf } = await import('../../../dav/transfer/export-file.ts');
+  const { exportCollection } = await import('../../../dav/transfer/export-file.ts');
   logger.info({ mailbox: target.user.address, remoteAddress: request.ip, kind, name }, 'self-service: exports a file');
   const fileName = `${(properties['displayName'] ?? name).slice(0, transferLimits.fileNameCharacters)}.${format}`;
   reply.hijack().raw.writeHead(200, downloadHeaders(`${MEDIA_TYPES[format]}; charset=utf-8`, fileName));
-  await pipeline(joinFile(format, properties, textsOf(dav.query({ ...target, data: {} }))), reply.raw);
+  await pipeline(exportCollection(dav, target, format, properties), reply.raw);
 }
 
 function refuse(error: unknown, request: FastifyRequest, reply: FastifyReply, logger: Logger): undefined {
