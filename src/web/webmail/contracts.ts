@@ -31,4 +31,6 @@ export type ComposeRequest =
       readonly mode: 'reply' | 'replyAll' | 'forward' | 'forwardAttached' | 'draft';
       readonly accountId: string;
       readonly emailId: string;
+      /** For a draft: the time for which it was scheduled. */
+      readonly plannedAt?: string;
     };

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
 import type { Demo } from '../../support/demo.ts';
-import { waitFor } from '../../support/wait.ts';
+import { waitForEqual } from '../../support/wait.ts';
 import { post } from '../../support/webmail/collections.ts';
 import { type Device, onBothDevices } from '../../support/webmail/devices.ts';
 import { fillMailbox, PICTURE } from '../../support/webmail/sample-mail.ts';
@@ -213,23 +213,44 @@ async function sendLater(device: Device, demo: Demo): Promise<void> {
   await press(page, 'Cancel sending');
   await bodyOf(page).getByText('About Next week').waitFor();
   await untilStored(demo, user, 'Next week', ['Drafts']);
-  await schedule();
+  await check('scheduled-changed');
+  await composerOf(page)
+    .getByRole('button', { name: /^Schedule for .* 09:30/ })
+    .click();
+  await untilClosed(page);
   if (isPhone) await press(page, 'Folders');
   await openFolder(page.getByRole('link', { name: /^Sent/ }));
   await open('Next week');
   await page.getByRole('article').getByText('Will be sent on').waitFor();
   await check('scheduled');
   await press(page.locator('.reader-pane .pane-bar'), 'Delete');
+  await press(page.locator('.snackbar', { hasText: 'will not be sent' }), 'Undo');
+  await page.getByRole('button', { name: 'Scheduled 1', includeHidden: true }).waitFor({ state: 'attached' });
   const { primaryAccounts } = await page.evaluate<{ primaryAccounts: object }>(
     "fetch('/.well-known/jmap', { headers: { authorization: 'Bearer ' + localStorage['holdfast-own-session'] } }).then((r) => r.json())",
   );
-  const query = { accountId: Object.values(primaryAccounts)[0], filter: { undoStatus: 'canceled' } };
+  const accountId = Object.values(primaryAccounts)[0];
   const using = ['core', 'mail', 'submission'].map((name) => `urn:ietf:params:jmap:${name}`);
-  await waitFor('both submissions are cancelled', async () => {
-    const { methodResponses } = await post(page, '/jmap/api', {
-      using,
-      methodCalls: [['EmailSubmission/query', query, '0']],
-    });
-    return methodResponses[0][1].ids.length === 2 || undefined;
-  });
+  const call = async (method: string, args: object) =>
+    (await post(page, '/jmap/api', { using, methodCalls: [[method, { accountId, ...args }, '0']] }))
+      .methodResponses[0][1];
+  type Held = { emailId: string; sendAt: string; undoStatus: string };
+  const held = async (): Promise<Held[]> =>
+    (await call('EmailSubmission/get', {})).list.filter(({ sendAt }: Held) => Date.parse(sendAt) === Date.parse(date));
+  const untilHeld = (...wanted: string[]) =>
+    waitForEqual('the submissions', async () => (await held()).map(({ undoStatus }) => undoStatus).sort(), wanted);
+  await untilHeld('canceled', 'canceled', 'pending');
+  await untilStored(demo, user, 'Next week', ['Sent']);
+  if (isPhone) return;
+
+  const { emailId = '' } = (await held()).find(({ undoStatus }) => undoStatus === 'pending') ?? {};
+  const { created } = await call('Mailbox/set', { create: { it: { name: 'Later', isSubscribed: true } } });
+  await call('Email/set', { update: { [emailId]: { mailboxIds: { [created.it.id]: true } } } });
+  await page.reload();
+  await page.getByRole('button', { name: 'Scheduled 1' }).waitFor();
+  await page.getByRole('button', { name: 'Options for Later' }).press('Enter');
+  await page.getByRole('menuitem', { name: 'Delete folder' }).click();
+  await press(page.locator('dialog'), 'Delete');
+  await page.getByText('The scheduled message will not be sent.').waitFor();
+  await untilHeld('canceled', 'canceled', 'canceled');
 }

@@ -163,6 +163,12 @@ export const t = defineTexts({
   nothingScheduled: ['No messages are waiting.', 'Es warten keine Nachrichten.'],
   cancelSending: ['Cancel sending', 'Senden abbrechen'],
   deletedNotSent: ['The scheduled message will not be sent.', 'Die geplante Nachricht wird nicht gesendet.'],
+  notScheduled: ['This message is no longer scheduled.', 'Diese Nachricht ist nicht mehr geplant.'],
+  scheduleFor: [(time: string) => `Schedule for ${time}`, (time: string) => `Für ${time} planen`],
+  notRescheduled: [
+    (reason: string) => `The message could not be scheduled again, and is in Drafts. ${reason}`,
+    (reason: string) => `Die Nachricht ließ sich nicht erneut planen und liegt in den Entwürfen. ${reason}`,
+  ],
   noSubjectTitle: ['Send without a subject?', 'Ohne Betreff senden?'],
   noSubjectText: ['The subject of this message is empty.', 'Der Betreff dieser Nachricht ist leer.'],
   checkBeforeSending: [

@@ -1,4 +1,5 @@
 /** Carries out actions on emails: shows the result at once, saves it, and offers undo. */
+import { t as compose } from '../../parts/texts/compose.ts';
 import { t as texts } from '../../parts/texts/list.ts';
 import { actionLabels, markedTexts, t } from '../../parts/texts/mail.ts';
 import { ask, errorMessageOf } from '../../self-service/server.ts';
@@ -11,6 +12,7 @@ import { type EmailState, invertPatch, type Patch, STATE_PROPERTIES } from '../c
 import { queryRange } from '../client/queries.ts';
 import { JmapError } from '../client/responses.ts';
 import type { EmailSummary, Mailbox, SetResponse } from '../client/types.ts';
+import { cancelAll, cancelScheduled, type Scheduled, scheduleAgain, scheduledAmong } from '../compose/scheduled.ts';
 import type { MailAction } from '../contracts.ts';
 import { limits } from '../limits.ts';
 import { confirmAction } from '../ui/dialogs.tsx';
@@ -71,7 +73,9 @@ export class Actions {
     const target = this.#cache.mailbox(targetId ?? (await this.#targetId(action)));
     if (target === undefined) return false;
     const patches = planMove(target, emails, this.#place);
-    return this.#saveWithUndo(patches, t.moved(patches.size, folderName(target)));
+    const text = t.moved(patches.size, folderName(target));
+    const held = scheduledAmong(this.#cache.accountId, ({ id }) => target.role === 'trash' && patches.has(id));
+    return this.#saveWithUndo(patches, held.length > 0 ? `${text} ${compose.deletedNotSent}` : text, held);
   }
 
   canLabel(emails: readonly EmailState[]): boolean {
@@ -107,6 +111,9 @@ export class Actions {
     const { patches, destroyIds } = planDestroy(emails, this.#place);
     if (!(await confirmAction(t.destroy, t.confirmDestroy(patches.size), actionLabels.delete))) return false;
     closeLastToast?.();
+    const { accountId } = this.#cache;
+    const held = scheduledAmong(accountId, ({ id }) => destroyIds.has(id));
+    await cancelAll(accountId, held);
     save(this.#cache, patches, destroyIds).then(() => showToast({ text: t.destroyed(patches.size) }), showError);
     return true;
   }
@@ -134,14 +141,18 @@ export class Actions {
     return (await pickFolder(actionLabels.move, choices))?.mailbox?.id;
   }
 
-  #saveWithUndo(patches: Patches, text: string): boolean {
+  /** `held`: the scheduled ones among messages that go to the trash. Their sending is cancelled and undone with it. */
+  #saveWithUndo(patches: Patches, text: string, held: readonly Scheduled[] = []): boolean {
     if (patches.size === 0) return false;
+    const others = [...patches].filter(([id]) => !held.some(({ emailId }) => emailId === id));
+    const cancelled = held.map(async (each) => (await cancelScheduled(each, 'trash')) && each);
     const undo = (): void => {
-      save(this.#cache, new Map([...patches].map(([id, patch]) => [id, invertPatch(patch)]))).catch(showError);
+      save(this.#cache, new Map(others.map(([id, patch]) => [id, invertPatch(patch)]))).catch(showError);
+      for (const each of cancelled) each.then((found) => (found ? scheduleAgain(found) : undefined)).catch(showError);
     };
     // Only the latest action can be undone: an earlier one's inverse may no longer fit the emails.
     closeLastToast?.();
-    const saved = save(this.#cache, patches).catch((error: unknown) => {
+    const saved = save(this.#cache, new Map(others)).catch((error: unknown) => {
       close();
       showError(error);
     });

@@ -20,7 +20,7 @@ import { chooseFiles } from './editor/toolbar.tsx';
 import { identities } from './identities.ts';
 import { type OpenDraft, shownDraft } from './open-draft.ts';
 import { Recipients } from './recipient-field.tsx';
-import { sendLater } from './send-later.tsx';
+import { PlannedNotice, sendLater } from './send-later.tsx';
 
 interface Props {
   readonly open: OpenDraft;
@@ -92,6 +92,7 @@ export function ComposeWindow({ open, isShown }: Props & { isShown: boolean }) {
           {t.conflict}
         </p>
       )}
+      <PlannedNotice open={open} />
       <Fault text={error || (saveError && t.notSaved(saveError))} />
       <Commands open={open} />
     </div>

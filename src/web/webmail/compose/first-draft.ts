@@ -43,7 +43,7 @@ export async function firstState(request: ComposeRequest): Promise<DraftState> {
   const from = chooseIdentity(identities.value, accountId, email, isSent || request.mode === 'draft');
   if (from === undefined) throw new DraftError(t.noIdentity);
   const state = { draft: emptyDraft(from), uniqueId: crypto.randomUUID(), isDirty: false, obsolete: [] };
-  if (request.mode === 'draft') return await reopened(state, accountId, email!);
+  if (request.mode === 'draft') return await reopened({ ...state, plannedAt: request.plannedAt }, accountId, email!);
   const draft = { ...state.draft, ...contentFor(request, state.draft, email!) };
   return { ...state, draft: { ...draft, ...replaceSignature(draft, undefined, from) } };
 }

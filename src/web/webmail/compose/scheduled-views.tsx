@@ -9,8 +9,8 @@ import { openComposer } from './composer.tsx';
 import { cancelScheduled, type Scheduled, useScheduled, useScheduledList } from './scheduled.ts';
 
 async function edit(scheduled: Scheduled): Promise<void> {
-  const { accountId, emailId } = scheduled;
-  if (await cancelScheduled(scheduled, 'drafts')) openComposer({ mode: 'draft', accountId, emailId });
+  const { accountId, emailId, sendAt: plannedAt } = scheduled;
+  if (await cancelScheduled(scheduled, 'drafts')) openComposer({ mode: 'draft', accountId, emailId, plannedAt });
 }
 
 export function ScheduledNotice({ accountId, emailId }: { accountId: string; emailId: string }) {

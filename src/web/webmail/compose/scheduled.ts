@@ -1,12 +1,14 @@
 /** The messages that the server holds for a later time. They wait in Sent, and only their submissions mark them. */
+import { formatDateTime } from '../../parts/texts/catalogue.ts';
 import { t } from '../../parts/texts/compose.ts';
 import { cacheOf, ensureMailbox } from '../client/accounts.ts';
 import { call, ownAccountId, session } from '../client/jmap.ts';
 import type { MailCache } from '../client/mail-cache.ts';
 import { Observable, useObserved, Value } from '../client/observable.ts';
-import { checkSet, isJmapError } from '../client/responses.ts';
+import { checkSet, isJmapError, isTemporary } from '../client/responses.ts';
 import type { Email, GetResponse, SetResponse } from '../client/types.ts';
 import { showToast } from '../ui/toasts.tsx';
+import { DraftError } from './draft/draft-sync.ts';
 import { composeLimits } from './draft/limits.ts';
 import { longestHoldSeconds } from './identities.ts';
 import { explain } from './open-draft.ts';
@@ -15,6 +17,7 @@ import { findOriginal, LINK_PROPERTIES } from './original.ts';
 interface Submission {
   readonly id: string;
   readonly emailId: string;
+  readonly identityId: string;
   readonly sendAt: string;
   readonly envelope: { readonly mailFrom: { readonly parameters: Readonly<Record<string, string>> | null } };
 }
@@ -47,11 +50,11 @@ class ScheduledMail extends Value<readonly Scheduled[]> {
     const { mailboxes, revision, error, accountId } = this.#cache;
     if (mailboxes === undefined || error !== undefined || longestHoldSeconds(accountId) === 0) return;
     const state = `${this.#cache.withRole('sent')?.totalEmails} ${this.value.length > 0 && revision}`;
-    if (state !== this.#loadedFor) this.#reload();
+    if (state !== this.#loadedFor) this.reload();
     this.#loadedFor = state;
   }
 
-  #reload(): void {
+  reload(): void {
     this.#queue = this.#queue
       .then(() => this.#load())
       .catch((error: unknown) => {
@@ -72,7 +75,7 @@ class ScheduledMail extends Value<readonly Scheduled[]> {
     clearTimeout(this.#timer);
     // The release changes no email, so no event announces it.
     const waitMs = Math.max(0, Date.parse(kept[0]?.sendAt ?? '') - Date.now()) + composeLimits.releaseCheckMs;
-    if (kept.length > 0) this.#timer = setTimeout(() => this.#reload(), Math.min(waitMs, composeLimits.longestWaitMs));
+    if (kept.length > 0) this.#timer = setTimeout(() => this.reload(), Math.min(waitMs, composeLimits.longestWaitMs));
     for (const each of deleted) if (await cancelScheduled(each, 'trash')) showToast({ text: t.deletedNotSent });
   }
 }
@@ -115,6 +118,10 @@ export function useScheduled(accountId: string): readonly Scheduled[] {
   return useObserved(scheduledIn(accountId)).value;
 }
 
+export function scheduledAmong(accountId: string, isWanted: (email: Email) => boolean): Scheduled[] {
+  return scheduledIn(accountId).value.filter(({ email }) => isWanted(email));
+}
+
 /** The account's messages. The user's own account also lists what she has scheduled in other mailboxes. */
 export function useScheduledList(accountId: string): readonly Scheduled[] {
   useObserved(anyAccount);
@@ -135,12 +142,43 @@ export async function cancelScheduled({ accountId, id, email }: Scheduled, role:
     showToast({ text: isJmapError(error, 'cannotUnsend') ? t.tooLate : t.undoFailed(explain(error)), isError: true });
     return false;
   }
-  await unmarkOriginal(accountId, email).catch(console.warn);
+  await markOriginal(accountId, email, null).catch(console.warn);
   return true;
 }
 
-async function unmarkOriginal(accountId: string, email: Email): Promise<void> {
+/** For messages that are about to be deleted for good. The server would still send one that JMAP has destroyed. */
+export async function cancelAll(accountId: string, all: readonly Scheduled[]): Promise<void> {
+  if (all.length === 0) return;
+  const update = Object.fromEntries(all.map(({ id }) => [id, { undoStatus: 'canceled' }]));
+  const { notUpdated } = await call<SetResponse>('EmailSubmission/set', { accountId, update });
+  showToast(notUpdated ? { text: t.tooLate, isError: true } : { text: t.deletedNotSent });
+  for (const { id, email } of all)
+    if (!notUpdated?.[id]) await markOriginal(accountId, email, null).catch(console.warn);
+}
+
+/** Undoes `cancelScheduled`. A message that cannot be scheduled again goes to Drafts. */
+export async function scheduleAgain({ accountId, emailId, identityId, envelope, sendAt, email }: Scheduled) {
+  const { HOLDFOR: _seconds, ...others } = envelope.mailFrom.parameters ?? {};
+  const mailFrom = { ...envelope.mailFrom, parameters: { ...others, HOLDUNTIL: sendAt } };
+  const create = { it: { identityId, emailId, envelope: { ...envelope, mailFrom } } };
+  const onSuccessUpdateEmail = { '#it': { mailboxIds: email.mailboxIds, 'keywords/$draft': null } };
+  try {
+    if (Date.parse(sendAt) <= Date.now()) throw new DraftError(t.timeHasPassed);
+    checkSet(await call<SetResponse>('EmailSubmission/set', { accountId, create, onSuccessUpdateEmail }));
+  } catch (error) {
+    // After a temporary error it may be scheduled.
+    if (!(error instanceof DraftError) && isTemporary(error)) throw error;
+    const update = { [emailId]: { mailboxIds: { [await ensureMailbox(accountId, 'drafts')]: true } } };
+    checkSet(await call<SetResponse>('Email/set', { accountId, update }));
+    return void showToast({ text: t.notRescheduled(explain(error)), isError: true });
+  }
+  scheduledIn(accountId).reload();
+  showToast({ text: t.scheduledFor(formatDateTime(sendAt)) });
+  await markOriginal(accountId, email, true).catch(console.warn);
+}
+
+async function markOriginal(accountId: string, email: Email, value: true | null): Promise<void> {
   const original = await findOriginal(accountId, email);
   if (original)
-    await call('Email/set', { accountId, update: { [original.id]: { [`keywords/${original.keyword}`]: null } } });
+    await call('Email/set', { accountId, update: { [original.id]: { [`keywords/${original.keyword}`]: value } } });
 }

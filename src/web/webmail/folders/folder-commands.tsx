@@ -8,6 +8,7 @@ import { canBecomeParent, type FolderNode, folderTree } from '../client/folder-t
 import type { MailCache } from '../client/mail-cache.ts';
 import { checkSet, JmapError } from '../client/responses.ts';
 import type { GetResponse, Mailbox, SetResponse } from '../client/types.ts';
+import { cancelAll, scheduledAmong } from '../compose/scheduled.ts';
 import type { Command } from '../ui/controls.tsx';
 import { DialogForm } from '../ui/dialog-form.tsx';
 import { confirmAction, openDialog } from '../ui/dialogs.tsx';
@@ -79,6 +80,10 @@ async function deleteFolder(cache: MailCache, { mailbox, hasChildren }: FolderNo
   const { id, name, totalEmails } = mailbox;
   if (hasChildren) return void showToast({ text: errorTexts.mailboxHasChild, isError: true });
   if (!(await confirmAction(t.deleteFolder, t.confirmDeleteFolder(name, totalEmails), actionLabels.delete))) return;
+  const held = scheduledAmong(cache.accountId, ({ mailboxIds }) =>
+    Object.keys(mailboxIds).every((each) => each === id),
+  );
+  await cancelAll(cache.accountId, held);
   await setMailbox(cache, { destroy: [id], onDestroyRemoveEmails: totalEmails > 0 });
   if (parseRoute(location.hash)?.folder === id) navigate({}, 'replaceState');
 }

@@ -45,6 +45,8 @@ export interface DraftState {
   readonly obsolete: readonly Reference[];
   /** Another client has replaced, sent or deleted the version that was being edited. */
   readonly hasConflict?: boolean;
+  /** The time for which the message was scheduled before the user took it back. */
+  readonly plannedAt?: string | undefined;
   readonly saving?: Write | undefined;
   readonly sending?: Write | undefined;
 }
@@ -105,7 +107,7 @@ export class DraftSync extends Observable {
     const update = { [submissionId]: { undoStatus: 'canceled' } };
     const onSuccessUpdateEmail = { [submissionId]: await this.#moveTo('drafts') };
     checkSet(await this.#server.call<SetResponse>('EmailSubmission/set', { accountId, update, onSuccessUpdateEmail }));
-    this.#update({ sending: undefined });
+    this.#update({ sending: undefined, plannedAt: scheduledTimeOf(this.state) });
     await this.#markOriginal(null);
   }
 
