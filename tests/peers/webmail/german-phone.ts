@@ -17,7 +17,7 @@ export const walk: Walk = async (blank, demo) => {
     await page.getByLabel('Passwort', { exact: true }).fill('demo');
     await page.keyboard.press('Enter');
     await page.locator('.rows').waitFor();
-    for (const step of [search, contacts, restore]) await step(page, demo);
+    for (const step of [search, contacts, restore, rules]) await step(page, demo);
   };
   await withWebmail(blank.context().browser()!, steps, { locale: 'de-DE', viewport: PHONE, hasTouch: true });
 };
@@ -68,6 +68,19 @@ async function contacts(page: Page, demo: Demo): Promise<void> {
   await checkView(page, 'german-group');
   await press(composerOf(page), 'Speichern und schließen');
   await composerOf(page).waitFor({ state: 'detached' });
+}
+
+async function rules(page: Page, demo: Demo): Promise<void> {
+  const conditions = [{ field: 'subject', test: 'contains', text: 'Werbung' }] as const;
+  const rule = { name: 'Weg', conditions, folder: 'Trash', isOn: true, needsAll: true, marksRead: false, flags: false };
+  await callAction(page, 'set-rules', { rules: [rule] });
+  await page.goto(webmailUrl(demo, '#rules'));
+  await page
+    .locator('.items')
+    .getByText(/Werbung.*Papierkorb/)
+    .waitFor();
+  await press(page, 'Bearbeiten Weg');
+  await page.locator('option:checked', { hasText: 'Papierkorb' }).waitFor({ state: 'attached' });
 }
 
 async function restore(page: Page, demo: Demo): Promise<void> {
