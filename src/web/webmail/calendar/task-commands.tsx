@@ -64,13 +64,17 @@ export function editTask(task?: Task): void {
     ));
 }
 
-/** The value has `reminderMs`, because a draft holds a reminder only once the user has changed it. */
+/** They include `reminderMs`, because a draft holds a reminder only once the user has changed it. */
+function valuesOf(task: OutputOf<'task'> | undefined) {
+  return { ...taskDraftOf(task), reminderMs: task?.reminderMs ?? null };
+}
+
 function storedOf(task: OutputOf<'task'> | undefined) {
-  return { value: task && { ...taskDraftOf(task), reminderMs: task.reminderMs }, version: task?.version ?? null, task };
+  return { value: task && valuesOf(task), version: task?.version ?? null, task };
 }
 
 function TaskForm({ task, first, close }: { task: Task | undefined; first: Collection; close: () => void }) {
-  const { base, values, field, ...edited } = useEdited(storedOf(task), { ...taskDraftOf(undefined), reminderMs: null });
+  const { base, values, field, ...edited } = useEdited(storedOf(task), valuesOf(undefined));
   // For a new task, and for one that is deleted while the form is open.
   const [place, setPlace] = useState(newPlace(first));
   const lists = writableLists();
