@@ -25,7 +25,7 @@ export class ReadMarks {
     return this.#owner.store.settings.of(this.#owner.mailbox.id).hasPrivateReadMarks === true;
   }
 
-  /** The setting is on for most of the time. After it is turned off, changes also meet marks that are not merged yet. */
+  /** The setting is mostly on. After it is turned off, changes also meet marks that are not merged yet. */
   async maybeSwitch(): Promise<void> {
     const { store, mailbox } = this.#owner;
     if (!this.#arePrivate && this.#random.below(2) === 0) await this.#merge();

@@ -31,14 +31,7 @@ export async function runSequence(t: TestContext, seed: number, accepted: Set<st
   const world = await JmapWorld.start(t, { ports: { recentEmails: 1 + random.below(3) } });
   const jo = await world.addUser('jo@example.org');
   const early = new EarlyClient(jo, random);
-  const join = (user: TestUser) => {
-    const client = new Client(user, jo, () => openImap(world, user));
-    return {
-      client,
-      actor: new Actor(client, random, log),
-      caches: new Caches(client, random, folderObjectId(jo.store, jo.inbox)),
-    };
-  };
+  const join = (user: TestUser) => participant(new Client(user, jo, () => openImap(world, user)), random, log);
   const [owner, grantee] = [join(jo), join(await world.addUser(GRANTEE))];
   // Every other sequence uses read marks for each user.
   const marks = new ReadMarks(jo, [owner.client, grantee.client], new SeededRandom(~seed >>> 0), log);
@@ -97,6 +90,11 @@ export async function runSequence(t: TestContext, seed: number, accepted: Set<st
     throw error;
   }
   return early.partialPages;
+}
+
+function participant(client: Client, random: Random, log: string[]) {
+  const inboxId = folderObjectId(client.owner.store, client.owner.inbox);
+  return { client, actor: new Actor(client, random, log), caches: new Caches(client, random, inboxId) };
 }
 
 const building = new WeakSet<TestUser['store']>();
