@@ -1,6 +1,6 @@
 /**
- * Thunderbird's calendar and address book, through a kill of the active node and then of both. A colleague in another
- * storage group uses python3-caldav, and the user's second device vdirsyncer.
+ * Thunderbird's calendar, address book and shared mail folders, through kills of the active node and then of both. A
+ * colleague in another storage group uses python3-caldav, and the user's second device vdirsyncer.
  */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
@@ -11,6 +11,7 @@ import { PythonCaldav } from '../support/dav/python-caldav.ts';
 import { cardText, eventText, MEETING_DAY, meetingAt, meetingText } from '../support/dav/sample-objects.ts';
 import { objectsIn, Vdirsyncer } from '../support/dav/vdirsyncer.ts';
 import { Demo, NODES } from '../support/demo.ts';
+import { ImapClient } from '../support/imap-client.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { waitFor, waitForEqual } from '../support/wait.ts';
 import { Thunderbird } from './thunderbird.ts';
@@ -91,6 +92,38 @@ async function exchangeCards({ phone, synced }: Scene): Promise<void> {
   ]);
 }
 
+async function fileInSharedFolder({ demo, account, thunderbird }: Scene): Promise<void> {
+  const { address, ports } = demo.description;
+  const logIn = async (user: string) => {
+    const client = await ImapClient.open(address, ports.imap);
+    await client.login(user, `"${account.password}"`);
+    return client;
+  };
+  const owner = await logIn(COLLEAGUE);
+  for (const command of ['CREATE Team', `SETACL Team ${USER} lrswite`]) await owner.ok(command);
+  for (const subject of ['Offer', 'Order'])
+    await owner.ok('APPEND Team', Buffer.from(`Subject: ${subject}\r\n\r\nThe ${subject}\r\n`));
+  owner.close();
+  const team = `Other Users/${COLLEAGUE}/Team`;
+  await thunderbird.call('addMailAccount', address, ports.imaps);
+  assert.ok((await thunderbird.call('folders')).includes(team));
+  // Thunderbird shows a move at once, and sends it later. So the server's counts are read too.
+  const both = async () => {
+    const user = await logIn(USER);
+    const count = async (path: string) => String((await user.ok(`STATUS "${path}" (MESSAGES)`)).untagged[0]?.text);
+    const counts = [await count(team), await count('Archive')].map((line) => Number(/(\d+)\)/.exec(line)?.[1]));
+    user.close();
+    return [counts, await thunderbird.call('subjects', team), await thunderbird.call('subjects', 'Archive')];
+  };
+  await waitForEqual('the folder is read', both, [[2, 0], ['Offer', 'Order'], []]);
+  await thunderbird.call('move', team, 'Offer', 'Archive');
+  await waitForEqual('the message is in her own folder', both, [[1, 1], ['Order'], ['Offer']]);
+  await demo.kill(await demo.waitUntilHealthy());
+  await thunderbird.call('move', 'Archive', 'Offer', team);
+  assert.match(await thunderbird.call('read', team, 'Order'), /The Order/);
+  await waitForEqual('the message is back, once', both, [[2, 0], ['Offer', 'Order'], []]);
+}
+
 /** A failover is too short for a 503. */
 async function outlastOutage({ demo, thunderbird, phone, synced }: Scene): Promise<void> {
   await demo.kill(...NODES);
@@ -112,6 +145,7 @@ const steps = {
   'both sides accept, and see the answers and the busy times': accept,
   'cards sync in both directions': exchangeCards,
   'it syncs again after an outage of both nodes': outlastOutage,
+  'it reads and files mail in a shared folder of another storage group, through a failover': fileInSharedFolder,
 };
 
 const skip = skipWithout(['thunderbird', 'vdirsyncer']);

@@ -4,13 +4,16 @@ const { cal } = load('calendar/calUtils');
 const { CalAttendee } = load('CalAttendee');
 const { CalEvent } = load('CalEvent');
 const { CardDAVUtils } = load('CardDAVUtils');
+const { MailServices } = load('MailServices');
 const { VCardUtils } = load('VCardUtils');
+const { NetUtil } = ChromeUtils.importESModule('resource://gre/modules/NetUtil.sys.mjs');
 const { setTimeout } = ChromeUtils.importESModule('resource://gre/modules/Timer.sys.mjs');
 
 const seen = { prompts: [], refusals: [], origins: new Set() };
 let account;
 let calendar;
 let books = [];
+let server;
 
 function observeResponse(subject) {
   const channel = subject.QueryInterface(Ci.nsIHttpChannel);
@@ -41,7 +44,62 @@ async function saveEvent(event, old) {
 const savedPasswords = async () => (await Services.logins.searchLoginsAsync({ origin: account.origin })).length;
 const ownBook = () => books.find(({ readOnly }) => !readOnly);
 
+/** Resolves when the IMAP or copy operation that `start` begins with the listener has succeeded. */
+function untilDone(start) {
+  return new Promise((resolve, reject) => {
+    const end = (status) => (status === Cr.NS_OK ? resolve() : reject(new Error(`Thunderbird's status ${status}`)));
+    const ignore = () => undefined;
+    const copying = { onStartCopy: ignore, onProgress: ignore, setMessageKey: ignore, onStopCopy: end };
+    start({ ...copying, OnStartRunningUrl: ignore, OnStopRunningUrl: (_url, status) => end(status) });
+  });
+}
+
+const pathOf = (folder) => folder.QueryInterface(Ci.nsIMsgImapMailFolder).onlineName;
+const folderAt = (path) => server.rootFolder.descendants.find((folder) => pathOf(folder) === path);
+const headerOf = (path, subject) => [...folderAt(path).messages].find((header) => header.subject === subject);
+
 globalThis.calls = {
+  addMailAccount(host, port) {
+    server = MailServices.accounts.createIncomingServer(account.address, host, 'imap');
+    Object.assign(server, { port, socketType: Ci.nsMsgSocketType.SSL, password: account.password });
+    server.QueryInterface(Ci.nsIImapIncomingServer).usingSubscription = false;
+    const mailAccount = MailServices.accounts.createAccount();
+    mailAccount.addIdentity(Object.assign(MailServices.accounts.createIdentity(), { email: account.address }));
+    mailAccount.incomingServer = server;
+  },
+
+  async folders() {
+    await untilDone((listener) => MailServices.imap.discoverAllFolders(server.rootFolder, listener, null));
+    return server.rootFolder.descendants.map(pathOf);
+  },
+
+  subjects(path) {
+    folderAt(path).updateFolder(null);
+    return [...folderAt(path).messages].map(({ subject }) => subject).sort();
+  },
+
+  read(path, subject) {
+    const uri = folderAt(path).getUriForMsg(headerOf(path, subject));
+    return new Promise((resolve) => {
+      const chunks = [];
+      const listener = {
+        onStartRequest: () => undefined,
+        onDataAvailable: (_request, stream, _offset, count) =>
+          chunks.push(NetUtil.readInputStreamToString(stream, count)),
+        onStopRequest: () => resolve(chunks.join('')),
+        QueryInterface: ChromeUtils.generateQI(['nsIStreamListener']),
+      };
+      MailServices.messageServiceFromURI(uri).streamMessage(uri, listener, null, null, false, '', false);
+    });
+  },
+
+  move(from, subject, to) {
+    const headers = [headerOf(from, subject)];
+    return untilDone((listener) =>
+      MailServices.copy.copyMessages(folderAt(from), headers, folderAt(to), true, listener, null, false),
+    );
+  },
+
   setUp(given, authority) {
     account = given;
     Cc['@mozilla.org/security/x509certdb;1'].getService(Ci.nsIX509CertDB).addCertFromBase64(authority, 'C,,');

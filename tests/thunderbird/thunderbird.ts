@@ -37,6 +37,13 @@ interface Collection {
 
 interface Calls {
   setUp(account: DavAccount, authority: string): null;
+  addMailAccount(host: string, imapsPort: number): null;
+  /** The paths of all folders, after asking the server for them. */
+  folders(): string[];
+  /** Starts a sync of the folder, and returns what Thunderbird has so far, sorted. */
+  subjects(path: string): string[];
+  read(path: string, subject: string): string;
+  move(from: string, subject: string, to: string): null;
   discoverCalendars(): Collection[];
   discoverAddressBooks(): Collection[];
   /** Starts a sync of the calendar, and waits for that of the address books. */

@@ -33,6 +33,7 @@ const replyByProblem: Readonly<Record<string, readonly [code: string | undefined
   SpecialUseTaken: ['USEATTR', 'Another folder has this special use'],
   FolderNameReserved: ['CANNOT', 'This name is reserved for the folders of other users'],
   FolderOfOtherMailbox: ['CANNOT', 'A folder cannot be moved to another mailbox'],
+  MailboxElsewhere: ['CANNOT', "This cannot be done with another user's folder"],
   NotPermitted: ['NOPERM', 'Permission denied'],
   OwnerHasAllRights: ['CANNOT', 'The owner has all rights'],
   FolderNotEmpty: ['HASCHILDREN', 'The folder has subfolders'],
