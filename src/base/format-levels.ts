@@ -62,4 +62,8 @@ export const neededLevel = {
   suspendedAccess: 10,
   // [Read marks for each user](docs/guide/read-marks.md). Below: `-PerUserReadStateEnabled` is refused.
   readMarks: 10,
+  // [Folders that are shared](docs/guide/folder-sharing.md) with groups and across storage groups, and read-only
+  // access. Below: the commands refuse mail folders, `Default` and `ReadPermission`, users who share a folder stay in
+  // one storage group, and a copy of the last release honours only the rights of its own users.
+  sharedFolders: 10,
 };

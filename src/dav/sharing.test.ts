@@ -65,7 +65,7 @@ test('sharing: another customer: is not found, and finds nothing', async (t) => 
 
 test('sharing: a delegate with full access: writes, and private events stay private', async (t) => {
   const { client, anna, ben, foreign, seen } = await start(t);
-  await anna.store.recipients.access.setDelegate(anna.mailbox.id, ben.user.guid, true);
+  await anna.store.recipients.access.setAccess(anna.mailbox.id, ben.user.guid, 'full');
   const hiding = { ...foreign, name: 'open', text: eventText('open', 'CLASS:PRIVATE') };
   await assert.rejects(client.call('put', hiding), { code: 'NotPermitted' });
   await client.call('remove', { ...foreign, name: 'free' });

@@ -1,7 +1,8 @@
 /**
- * Finds the groups that contain a member, through nested groups and across storage groups. Nothing is cached, so a
+ * Finds the groups that contain a member, through nested groups and across storage groups. No right is cached, so a
  * member who has left loses the group's rights at once.
  */
+import { BoundedMap } from '../base/bounded-map.ts';
 import type { CopyFinder } from '../copy-api/client/copy-finder.ts';
 import { tryActive } from '../copy-api/client/try-active.ts';
 import {
@@ -46,13 +47,24 @@ async function areUsers(finders: readonly CopyFinder[], guids: readonly string[]
   return guids.map(found).every((each) => typeof each === 'object' && each.isGroup === false);
 }
 
-/** The memberships by which a user has full access to a mailbox. */
-export async function findGroupAccess(
-  finders: readonly CopyFinder[],
-  userGuid: string,
-  mailbox: { readonly storageGroup: string; readonly guid: string },
-): ReturnType<typeof findMembership> {
-  const finder = finders.find(({ storageGroup }) => storageGroup === mailbox.storageGroup);
-  const grantees = await tryActive(finder, referenceMethods.grantees, mailbox.guid);
-  return grantees === undefined ? 'undecided' : await findMembership(finders, userGuid, grantees);
+/** Remembers each user's groups, only to tell whether an offline storage group can matter to her. */
+export class UserGroups {
+  readonly #finders: readonly CopyFinder[];
+  readonly #lastKnown: BoundedMap<string, readonly string[]>;
+
+  constructor(finders: readonly CopyFinder[], maxUsers: number) {
+    this.#finders = finders;
+    this.#lastKnown = new BoundedMap(maxUsers);
+  }
+
+  /** Those of `guids` that contain the user. Null if one may be missing, because a storage group does not respond. */
+  async among(userGuid: string, guids: readonly string[]): Promise<string[] | null> {
+    const { paths, isComplete } = await membershipsOf(this.#finders, [userGuid]);
+    if (isComplete) this.#lastKnown.set(userGuid, [...paths.keys()]);
+    const doubtful = guids.filter(
+      (guid) => !paths.has(guid) && (this.#lastKnown.get(userGuid)?.includes(guid) ?? true),
+    );
+    const isCertain = doubtful.length === 0 || (await areUsers(this.#finders, doubtful));
+    return isCertain ? guids.filter((guid) => paths.has(guid)) : null;
+  }
 }

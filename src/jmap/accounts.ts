@@ -1,9 +1,10 @@
 /** Decides which mailboxes of a storage group a user may open as JMAP accounts. Every request is checked. */
-import { temporaryProblem } from '../base/problem.ts';
+import { isProblem, temporaryProblem } from '../base/problem.ts';
 import { call, type Peer } from '../base/wire/method.ts';
 import { Account, type AccountOptions } from '../mailbox/account/account.ts';
 import type { MailStore } from '../store/mail-store.ts';
 import type { Folder, Mailbox } from '../store/mail-types.ts';
+import { DELEGATE_RIGHTS, EVERYONE } from '../store/mailbox-state.ts';
 import { openUpload } from './blobs/uploads.ts';
 import { jmapLimits } from './core/limits.ts';
 import type { AccountContext, JmapPorts } from './core/method.ts';
@@ -37,20 +38,49 @@ export function liveMailbox(store: MailStore, guid: string): Mailbox {
 
 /** Problem('AccountNotFound' | 'JmapDisabled' | 'MailboxMoved') */
 export async function openAccount(source: AccountSource, { user, accountId }: Access): Promise<AccountContext> {
-  const { store, frontEnd } = source;
+  const { store } = source;
   const mailbox = liveMailbox(store, guidOfAccount(accountId));
   if (!isOffered(store, mailbox)) throw mailbox.guid === user.guid ? jmapDisabled() : accountNotFound();
   if (mailbox.guid === user.guid) return contextOf(source, user, mailbox, 'owner');
-  const { access } = store.recipients;
-  const groups = access.delegates(mailbox.id);
-  const isDelegate =
-    access.hasFullAccess(mailbox.id, user.guid) ||
-    (groups.length > 0 && (await call(frontEnd, frontEndMethods.isMember, { userGuid: user.guid, groups })));
-  if (isDelegate) return contextOf(source, user, mailbox, 'delegate');
-  const context = store.recipients.withGuid(user.guid) && contextOf(source, user, mailbox, 'grantee');
-  if (context !== undefined && context.folders().length > 0) return context;
-  if (isDelegate === false) throw accountNotFound();
-  throw temporaryProblem('Busy', "Cannot check the user's groups: a storage group does not respond.");
+  const guest = guestAccount(source, user, []);
+  const isDelegate = (): boolean => guest.mailboxRightsIn(mailbox.id) === DELEGATE_RIGHTS;
+  const groups = isDelegate() ? [] : await groupsOf(source, user, mailbox);
+  guest.groups = groups ?? [];
+  if (isDelegate()) return contextOf(source, user, mailbox, 'delegate');
+  if (groups === null)
+    throw temporaryProblem('Busy', "Cannot check the user's groups: a storage group does not respond.");
+  const context = contextOf(source, user, mailbox, 'grantee', guest);
+  if (context.folders().length === 0) throw accountNotFound();
+  return context;
+}
+
+/** The user's groups that have rights in the mailbox. Null if a storage group that might know does not respond. */
+async function groupsOf({ store, frontEnd }: AccountSource, { guid: userGuid }: JmapUser, { id }: Mailbox) {
+  const { recipients, settings } = store;
+  const mayBeGroup = (guid: string): boolean => {
+    const known = recipients.withGuid(guid);
+    return known === undefined ? guid !== userGuid && guid !== EVERYONE.guid : recipients.isGroup(known.id);
+  };
+  const delegates = recipients.access.delegates(id);
+  const groups = [...new Set([...delegates, ...recipients.access.readers(id), ...settings.granteesIn(id)])].filter(
+    mayBeGroup,
+  );
+  if (groups.length === 0) return [];
+  try {
+    return await call(frontEnd, frontEndMethods.memberships, { userGuid, groups });
+  } catch (error) {
+    if (!isProblem(error, 'UnknownMethod')) throw error;
+    // A front end of the last release only tells if she is in any of them, which suffices for full access.
+    const isMember = await call(frontEnd, frontEndMethods.isMember, { userGuid, groups: delegates });
+    return isMember === null ? null : isMember ? delegates : [];
+  }
+}
+
+function guestAccount({ store, ports }: AccountSource, user: JmapUser, groups: readonly string[]): Account {
+  const own = store.recipients.withGuid(user.guid);
+  const account = new Account({ ...ports, store, ...(own === undefined ? { visitor: user } : { mailboxId: own.id }) });
+  account.groups = groups;
+  return account;
 }
 
 /** `groups`: the GUIDs of the groups that contain the user. Problem('JmapDisabled') */
@@ -65,12 +95,10 @@ export function listAccounts(source: AccountSource, user: JmapUser, groups: read
   const own = store.recipients.withGuid(user.guid);
   if (own !== undefined && !isOffered(store, own)) throw jmapDisabled();
   if (own !== undefined) add(own.id, 'owner');
-  for (const id of [user.guid, ...groups].flatMap((guid) => store.recipients.access.openTo(guid))) add(id, 'delegate');
-  if (own !== undefined) {
-    const { account } = contextOf(source, user, own, 'owner');
-    for (const [id, folders] of Map.groupBy(account.folders(), ({ mailboxId }) => mailboxId))
-      add(id, 'grantee', !mayChangeAny(account, folders));
-  }
+  const guest = guestAccount(source, user, groups);
+  for (const [id, folders] of Map.groupBy(guest.folders(), ({ mailboxId }) => mailboxId))
+    if (guest.mailboxRightsIn(id) === DELEGATE_RIGHTS) add(id, 'delegate');
+    else add(id, 'grantee', !mayChangeAny(guest, folders));
   return [...accounts.values()];
 }
 
@@ -87,14 +115,10 @@ function contextOf(
   user: JmapUser,
   mailbox: Mailbox,
   role: AccountContext['role'],
+  guest?: Account,
 ): AccountContext {
-  const mailboxId = role === 'grantee' ? liveMailbox(store, user.guid).id : mailbox.id;
-  const account = new Account({
-    ...ports,
-    store,
-    mailboxId,
-    ...(role === 'delegate' && { isDelegate: true, delegateGuid: user.guid }),
-  });
+  const delegate = role === 'delegate' && { isDelegate: true, delegateGuid: user.guid };
+  const account = guest ?? new Account({ ...ports, store, mailboxId: mailbox.id, ...delegate });
   account.slice.begin();
   const context: AccountContext = {
     accountId: accountIdOf(mailbox),

@@ -42,7 +42,7 @@ async function start(t: TestContext) {
 const reference = (resultOf: string, name: string, path: string) => ({ resultOf, name, path });
 const outcomes = ({ methodResponses }: Json): string[] => methodResponses.map(([name, { type }]: Json) => type ?? name);
 const grant = (owner: TestUser, guid: string, isGranted = true) =>
-  owner.store.recipients.access.setDelegate(owner.mailbox.id, guid, isGranted);
+  owner.store.recipients.access.setAccess(owner.mailbox.id, guid, isGranted ? 'full' : null);
 const stateOf = async (user: TestUser) => (await user.call('Email/get', { ids: [] })).state;
 const body = (request: object) => Buffer.from(JSON.stringify({ using: [CORE, MAIL], methodCalls: [], ...request }));
 

@@ -99,7 +99,7 @@ test('JMAP sessions: an outdated list of accounts: is loaded again only after a 
   await jo.store.deliver(newDelivery(1, [jo.user.address]));
   await renewFiveTimes();
   assert.equal(count('jmap-accounts'), before);
-  await info.store.recipients.access.setDelegate(info.mailbox.id, jo.user.guid, true);
+  await info.store.recipients.access.setAccess(info.mailbox.id, jo.user.guid, 'full');
   await renewFiveTimes();
   assert.equal(await accounts(), 2);
 });

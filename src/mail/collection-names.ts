@@ -86,6 +86,11 @@ export function collectionPath({ kind, name }: CollectionName, displayName?: str
   return `\\${DEFAULT_NAMES[kind]}${name === 'default' ? '' : `\\${displayName ?? name}`}`;
 }
 
+/** Commands compare paths in this form, so that either separator and any case may be typed. */
+export function foldedPath(path: string): string {
+  return path.replaceAll('/', '\\').normalize('NFC').toLowerCase();
+}
+
 /** Whether the name can be a segment of a URL path, once it is percent-encoded. */
 export function isUrlName(name: string, maxBytes: number): boolean {
   if (name === '' || name === '.' || name === '..' || Buffer.byteLength(name) > maxBytes) return false;

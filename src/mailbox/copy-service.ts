@@ -53,6 +53,7 @@ import { retentionHandlers } from './handlers/retention-handlers.ts';
 import { ruleHandlers } from './handlers/rule-handlers.ts';
 import { searchHandlers } from './handlers/search-handlers.ts';
 import { settingsHandlers } from './handlers/settings-handlers.ts';
+import { sharingHandlers } from './handlers/sharing-handlers.ts';
 import { signInHandlers } from './handlers/sign-in/sign-in-handlers.ts';
 import { LoginRelay } from './login-relay.ts';
 import { OutgoingWork } from './outbox/outgoing-work.ts';
@@ -90,6 +91,7 @@ export const copyHandlers: readonly CopyHandler[] = [
   ...groupHandlers,
   ...referenceHandlers,
   ...accessHandlers,
+  ...sharingHandlers,
   ...signInHandlers,
   ...reviewHandlers,
   ...ruleHandlers,

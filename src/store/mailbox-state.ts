@@ -4,6 +4,7 @@
  */
 
 import type { ListEdit } from '../mail/policy/sender-lists.ts';
+import { EVERYONE_GUID } from '../mail/share-levels.ts';
 import type { InternalChange, InternalSettings, mailboxSettings } from '../settings/mailbox-settings.ts';
 import type { ProtocolSettings } from '../settings/protocol-settings.ts';
 import type { ChangeOf, ValuesOf } from '../settings/setting.ts';
@@ -108,8 +109,8 @@ export interface RightsHolder {
   readonly groups: readonly string[];
 }
 
-/** Everybody of the owner's customer: `anyone` in IMAP, and `Default` in commands. */
-export const EVERYONE: Grantee = { guid: '0'.repeat(32), address: '' };
+/** Everybody of the owner's customer. */
+export const EVERYONE: Grantee = { guid: EVERYONE_GUID, address: '' };
 /** EVERYONE as a mailbox id, in records and for listeners. */
 export const ANYONE = 0;
 export const ALL_RIGHTS = 'lrswipkxtea';
@@ -135,6 +136,8 @@ export interface MailboxSettings {
   usedBytes(mailboxId: number): number;
   /** The granted rights, those of EVERYONE first. The owner has all rights and is not listed. */
   grants(folderId: number): readonly FolderGrant[];
+  /** The GUIDs of the users and groups that have rights on any of the mailbox's mail folders. */
+  granteesIn(mailboxId: number): readonly string[];
   /** What this user or group was granted on mail folders of this storage group. */
   rightsHeldBy(guid: string): readonly { readonly folder: Folder; readonly rights: string }[];
   /** What a user may do in a folder. Rights of EVERYONE and of groups count only for a colleague of the owner. */
@@ -144,7 +147,7 @@ export interface MailboxSettings {
   /** The mail folders of others in which the user has the right l, provided that the owner is a colleague. */
   sharedFolders(holder: RightsHolder): readonly Folder[];
   /** What an administrator has granted the user on the whole mailbox: DELEGATE_RIGHTS, READER_RIGHTS or none. */
-  mailboxRightsOf(mailboxId: number, holder: RightsHolder): string;
+  mailboxRightsOf(mailboxId: number, holder: RightsHolder, isColleague: boolean): string;
   /** Sorted by name. */
   annotations(place: AnnotationPlace): readonly Annotation[];
   /** The folders that have any annotation of this owner. */

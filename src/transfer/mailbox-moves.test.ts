@@ -150,12 +150,14 @@ test('move mailbox: it cannot arrive after all: it is in use again where it was'
   assert.equal(textsIn(there).length, 0);
 });
 
-test('move mailbox: it shares folders with others: refused, before anything is copied', async () => {
+test("move mailbox: another's rule files into its folder: refused, before anything is copied", async () => {
   const { here, there, mailbox, run } = await story();
   const { mailbox: bo } = await makeMailbox(here, 'bo@example.test');
   const inbox = here.folderByName(mailbox.id, 'INBOX');
-  await here.settings.setRights(inbox?.id ?? 0, { ...bo, rights: 'lr' });
-  await assert.rejects(run(), { code: 'MailboxTied', message: /1 folders are shared.*-Force/ });
+  await here.settings.setRights(inbox?.id ?? 0, { ...bo, rights: 'i' });
+  const text = `require "fileinto"; fileinto "Other Users/${ANNA}/INBOX";`;
+  await here.scripts.change(bo.id, () => [{ name: 'rules', text, isActive: true }]);
+  await assert.rejects(run(), { code: 'MailboxTied' });
   assert.ok(here.mailboxByAddress(ANNA));
   assert.throws(() => there.departing.describe(mailbox.guid));
 });
@@ -270,11 +272,4 @@ test('interrupted move: another host finishes it just before the one that began 
   );
   await told.run();
   assert.deepEqual([isOvertaken, textsIn(told.here).length, textsIn(told.there).length], [true, 0, 32]);
-});
-
-test('tied mailboxes: the owner of a shared folder and who may open it, and nobody else', async () => {
-  const { here, mailbox, inbox } = await story(undefined, 130, 1_000);
-  const [{ mailbox: bo }] = [await makeMailbox(here, BO), await makeMailbox(here, CY)];
-  await here.settings.setRights(inbox.id, { ...bo, rights: 'lr' });
-  assert.deepEqual(here.departing.tied(), [mailbox.guid, bo.guid]);
 });

@@ -162,12 +162,12 @@ export class MailboxMove {
     }
   }
 
-  /** Only shared folders tie a mailbox: mail routing is independent of its storage group. */
+  /** Only rules that file into shared folders tie a mailbox: mail routing is independent of its storage group. */
   #checkTies({ address, ties: { sharedFolders } }: MovedMailbox): void {
     if (sharedFolders === 0 || this.#order.endsTies) return;
     throw new Problem(
       'MailboxTied',
-      `Cannot move ${address}: ${sharedFolders} folders are shared with others, which works within one storage group only. End the sharing first, or give -Force: that suspends it.`,
+      `Cannot move ${address}: a shared folder ties it to another mailbox of its storage group. Run Move-Mailbox for it, which tells how to go on.`,
     );
   }
 

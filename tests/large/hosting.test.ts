@@ -115,7 +115,7 @@ function ownParameters(command: Command): Row {
     ...Object.fromEntries(needed.map((each) => [each.name, values[each.name]])),
     ...(name.includes('Sieve') && { Mailbox: ANNA }),
     ...(name.endsWith('FolderPermission') && { Identity: `${ANNA}:/Calendar` }),
-    ...(name === 'Add-MailboxFolderPermission' && { AccessRights: 'Reviewer' }),
+    ...(/^(Add|Set)-MailboxFolderPermission$/.test(name) && { AccessRights: 'Reviewer' }),
     ...(name === 'Set-MailboxCalendarFolder' && { Identity: `${ANNA}:/Calendar`, PublishEnabled: true }),
     ...(name === 'Set-User' && { Title: 'Buyer' }),
     ...(name === 'Set-UserPhoto' && { PictureData: photoOf(1) }),

@@ -201,10 +201,10 @@ async function checkJmapReading(scene: Scene, isSuspect: Suspects): Promise<void
   const { mailboxes } = scene.model;
   const hasJmap = ({ protocols }: Recipient): boolean => protocols.get('JMAP') !== false;
   const attempts = mailboxes.filter(hasJmap).map(async (user) => {
-    const { guid, address, storageGroup, label } = user;
+    const { guid, address, label } = user;
     const others = mailboxes.filter((each) => each !== user && isSuspect(user, each));
     if (user.workingPassword === undefined || others.length === 0) return;
-    const isGrantee = (on: Recipient) => on.storageGroup === storageGroup && holds(on.readers, user, storageGroup);
+    const isGrantee = (on: Recipient) => holds(on.readers, user);
     const readable = others.filter((on) => hasJmap(on) && (holds(on.delegates, user) || isGrantee(on)));
     const expected = [user, ...readable].map((each) => each.address);
     compare('reads', `The JMAP session of ${label}`, await scene.jmap.accountNames({ guid, address }), expected);

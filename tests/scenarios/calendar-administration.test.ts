@@ -197,7 +197,7 @@ test('share commands: names, customers, the lock and a removed user: each as the
   const add = (Identity: string, User: string, caller = 'a.test') =>
     world.execute(caller, 'Add-MailboxFolderPermission', { Identity, User, AccessRights: 'AvailabilityOnly' });
   await assert.rejects(add(`${ANNA}:/Calendar/Projekte`, CY), { message: /Calendar\\7f3a-c1, .*Calendar\\twin/ });
-  await assert.rejects(add(`${ANNA}:/Inbox`, CY), { code: 'CollectionNotFound' });
+  await assert.rejects(add(`${ANNA}:/Inbox`, CY), { code: 'ShareInvalid' });
   await assert.rejects(add(`${ANNA}:/Contacts`, CY), { code: 'ShareInvalid' });
   await assert.rejects(add(`${ANNA}:/Calendar`, EVA), { code: 'MailboxNotFound' });
   await assert.rejects(add(`${ANNA}:/Calendar`, EVA, 'b.test'), { code: 'MailboxNotFound' });

@@ -193,6 +193,7 @@ export class ClientConnection {
       guid: result.guid,
       address: result.address,
       delegateGuid: result.delegate?.guid,
+      isReadOnly: result.isReadOnly,
     };
     this.#relay =
       finder && new SessionRelay({ ...this.#options, client: this.#asRelayed(), finder, ...opened, restMark });

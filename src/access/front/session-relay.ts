@@ -57,6 +57,7 @@ export interface RelayOptions extends RelayParts {
   readonly address?: string;
   /** The user's GUID, if the user has opened another user's mailbox. */
   readonly delegateGuid?: string | undefined;
+  readonly isReadOnly?: boolean | undefined;
   /** 32 unguessable hex digits. A frame that starts with them has a resume state as its first line. */
   readonly restMark: string;
 }
@@ -194,9 +195,9 @@ export class SessionRelay {
   }
 
   #helloFor(finder: CopyFinder): CopyHello {
-    const { protocol, mailboxId, guid, address, delegateGuid } = this.#options;
+    const { protocol, mailboxId, guid, address, delegateGuid, isReadOnly } = this.#options;
     if (finder !== this.#options.finder) return { service: protocol.service, visitor: { guid, address } };
-    const delegate = delegateGuid !== undefined && { isDelegate: true, delegateGuid };
+    const delegate = delegateGuid !== undefined && { isDelegate: true, delegateGuid, isReadOnly };
     return { service: protocol.service, mailboxId, guid, ...delegate };
   }
 

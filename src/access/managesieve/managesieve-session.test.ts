@@ -137,3 +137,11 @@ test('managesieve: fuzzed commands, cut anywhere: one answer each, the same as w
   });
   await fc.assert(visits, { numRuns: sampled(200) });
 });
+
+test('managesieve: a delegate who may only read: lists the scripts, and changes none', async () => {
+  const { world, client, login } = await story();
+  await client.say(put('a'));
+  Object.assign(world, { isDelegate: true, isReadOnly: true });
+  const heard = await (await login()).say(put('b'), 'SETACTIVE "a"', 'DELETESCRIPT "a"', 'LISTSCRIPTS');
+  assert.deepEqual([statuses(heard), heard.endsWith(`\n"a"\n${DONE}`)], [['NO', 'NO', 'NO', 'OK'], true]);
+});

@@ -23,6 +23,7 @@ import { capabilities, literal, noop, response, string } from './responses.ts';
 
 /** The messages of these Problems are meant for the scripts' owner. The response codes are from RFC 5804 1.3. */
 const codeByProblem = new Map([
+  ['NotPermitted', undefined],
   ['ScriptInvalid', undefined],
   ['ScriptNameInvalid', undefined],
   ['ScriptNotFound', 'NONEXISTENT'],

@@ -116,6 +116,7 @@ export class Maildrop {
   }
 
   mark(number: number): void {
+    this.#account.demand(this.#view.folder, 'te');
     this.#marked.add(number);
   }
 

@@ -205,3 +205,10 @@ test('pop3: fuzzed commands, cut anywhere, with a takeover: the same answers as 
   await fc.assert(visits, { numRuns: 100 });
   assert.deepEqual(uids(), [1, 2, 3]);
 });
+
+test('pop3: a delegate who may only read: gets the message, and DELE is refused', async () => {
+  const { world, uids } = await story();
+  const client = await DialogueClient.login(Object.assign(world, { isDelegate: true, isReadOnly: true }), pop3Sessions);
+  assert.match(await client.say('RETR 1', 'DELE 1', 'QUIT'), /^\+OK 21 .*\n-ERR \[SYS\/PERM\] .*\n\+OK /s);
+  assert.deepEqual([uids(), client.errors], [[1, 2, 3], []]);
+});

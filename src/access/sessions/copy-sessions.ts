@@ -29,6 +29,7 @@ const userSchema = v.union([
     guid: v.optional(v.string()),
     isDelegate: v.optional(v.boolean()),
     delegateGuid: v.optional(v.string()),
+    isReadOnly: v.optional(v.boolean()),
   }),
   v.object({ visitor: v.strictObject({ guid: mailboxGuid, address: mailAddress }) }),
 ]);

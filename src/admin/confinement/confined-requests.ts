@@ -8,6 +8,7 @@ import type { Method } from '../../base/wire/method.ts';
 import { accessMethods } from '../../copy-api/accounts/access-methods.ts';
 import { changeMailbox, requestsOf } from '../../copy-api/accounts/mailbox-change.ts';
 import { reviewMethods } from '../../copy-api/accounts/review-methods.ts';
+import { sharingMethods } from '../../copy-api/accounts/sharing-methods.ts';
 import { signInMethods } from '../../copy-api/accounts/sign-in-methods.ts';
 import { messageMethods } from '../../copy-api/mailboxes/message-methods.ts';
 import { quarantineMethods } from '../../copy-api/mailboxes/quarantine-methods.ts';
@@ -27,6 +28,7 @@ import { referenceMethods } from '../../copy-api/recipients/reference-methods.ts
 import { type Access, davMethods } from '../../dav/protocol.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { parsePolicySettingName, policySettingName } from '../../mail/policy/policy-part.ts';
+import { EVERYONE_GUID } from '../../mail/share-levels.ts';
 import { ageLimitSettings, sentCopySettings } from '../../settings/mailbox-settings.ts';
 import type { Claim } from '../../store/recipients/address-claims.ts';
 import { hostMethods } from '../host-methods.ts';
@@ -89,6 +91,15 @@ function withDomains<Q extends { readonly domains?: readonly string[] | undefine
 /** For requests whose response commands use for decisions, but never show. */
 function unshown<Q, A>(method: Method<Q, A>): Rule {
   return rule(method, (request, ask) => ask(method, request));
+}
+
+/** Tells which of these GUIDs the caller may see as holders of a right. */
+async function isOwnGrantee(view: DomainView, guids: readonly string[]): Promise<(guid: string) => boolean> {
+  const own = await ownGuids(
+    view,
+    [...new Set(guids)].filter((guid) => guid !== EVERYONE_GUID),
+  );
+  return (guid) => guid === EVERYONE_GUID || own.includes(guid);
 }
 
 const recipients = recipientMethods;
@@ -194,12 +205,22 @@ const sharedRules: readonly Rule[] = [
   }),
   rule(reviewMethods.access, async (request, ask, view) => {
     const found = await ask(reviewMethods.access, { ...request, domains: view.domains });
-    const own = await ownGuids(view, [...new Set(found.entries.flatMap(({ guid }) => guid ?? []))]);
-    return { ...found, entries: found.entries.filter(({ guid }) => guid === undefined || own.includes(guid)) };
+    const isOwn = await isOwnGrantee(
+      view,
+      found.entries.flatMap(({ guid }) => guid ?? []),
+    );
+    return { ...found, entries: found.entries.filter(({ guid }) => guid === undefined || isOwn(guid)) };
   }),
   rule(accessMethods.delegates, async (request, ask, view) => {
     mustBeOwn(view, request.address);
-    return await ownGuids(view, await ask(accessMethods.delegates, request));
+    const guids = await ask(accessMethods.delegates, request);
+    return guids.filter(await isOwnGrantee(view, guids));
+  }),
+  rule(sharingMethods.holders, async (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    const { full, read } = await ask(sharingMethods.holders, request);
+    const isOwn = await isOwnGrantee(view, [...full, ...read]);
+    return { full: full.filter(isOwn), read: read.filter(isOwn) };
   }),
 ];
 
@@ -221,17 +242,36 @@ const shareRules: readonly Rule[] = [
   rule(davMethods.shares, async (request, ask, view) => {
     mustBeOwn(view, request.user.address);
     const shares = await ask(davMethods.shares, request);
-    const own = await ownGuids(
+    const isOwn = await isOwnGrantee(
       view,
       shares.map(({ guid }) => guid),
     );
-    return shares.filter(({ guid }) => own.includes(guid));
+    return shares.filter(({ guid }) => isOwn(guid));
   }),
   rule(davMethods.share, (request, ask, view) => {
     const { user, grantee } = request;
-    mustBeOwn(view, user.address, grantee.level === null ? user.address : grantee.address);
+    mustBeOwn(
+      view,
+      user.address,
+      grantee.level === null || grantee.guid === EVERYONE_GUID ? user.address : grantee.address,
+    );
     return ask(davMethods.share, request);
   }),
+  rule(sharingMethods.folderGrants, async (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    const folders = await ask(sharingMethods.folderGrants, request);
+    const isOwn = await isOwnGrantee(
+      view,
+      folders.flatMap(({ grants }) => grants.map(({ guid }) => guid)),
+    );
+    return folders.map((folder) => ({ ...folder, grants: folder.grants.filter(({ guid }) => isOwn(guid)) }));
+  }),
+  rule(sharingMethods.setFolderGrant, (request, ask, view) => {
+    const { address, grant } = request;
+    mustBeOwn(view, address, grant.rights === '' || grant.guid === EVERYONE_GUID ? address : grant.address);
+    return ask(sharingMethods.setFolderGrant, request);
+  }),
+  ownAddressOnly(sharingMethods.addReader),
 ];
 
 const quarantineRules: readonly Rule[] = [

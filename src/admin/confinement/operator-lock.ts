@@ -6,6 +6,7 @@
 import { Problem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { accessMethods } from '../../copy-api/accounts/access-methods.ts';
+import { sharingMethods } from '../../copy-api/accounts/sharing-methods.ts';
 import { ruleMethods } from '../../copy-api/mailboxes/rule-methods.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import { davMethods } from '../../dav/protocol.ts';
@@ -29,6 +30,8 @@ const bypasses = new Map([
   ),
   bypass(recipientMethods.forwardMailbox, ({ address, to }) => to !== null && address),
   bypass(accessMethods.setDelegate, ({ address, isGranted }) => isGranted && address),
+  bypass(sharingMethods.addReader, ({ address }) => address),
+  bypass(sharingMethods.setFolderGrant, ({ address, grant }) => grant.rights !== '' && address),
   bypass(davMethods.share, ({ user, grantee }) => grantee.level !== null && user.address),
   bypass(davMethods.cancelMeetings, ({ user }) => user.address),
   bypass(recipientMethods.setSenders, async ({ address, senders }, ask) => {

@@ -50,6 +50,7 @@ export { setCasMailbox } from './commands/set-cas-mailbox.ts';
 export { setDistributionGroup } from './commands/set-distribution-group.ts';
 export { setLdapDirectory } from './commands/set-ldap-directory.ts';
 export { setMailbox } from './commands/set-mailbox.ts';
+export { setMailboxFolderPermission } from './commands/set-mailbox-folder-permission.ts';
 export { setOpenIdProvider } from './commands/set-open-id-provider.ts';
 export { setOrganizationConfig } from './commands/set-organization-config.ts';
 export { setSelfServiceSettings } from './commands/set-self-service-settings.ts';

@@ -35,6 +35,8 @@ export function logMarks(generation: number): LogMarks {
 export const emptyAnswers: Readonly<Record<string, unknown>> = {
   groups: [],
   'sharing-ties': [],
+  'mailbox-holders': { full: [], read: [] },
+  'folder-grants': [],
   'app-passwords': [],
   'simple-rules': { rules: NO_RULES, other: null, redirectsOutside: true },
   passkeys: [],

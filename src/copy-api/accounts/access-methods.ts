@@ -28,6 +28,7 @@ export const accessMethods = {
   }),
   /** The GUIDs of the users and groups that have full access to the mailbox. */
   delegates: defineMethod('delegates', { ...byCommands, request: ofMailbox, response: v.array(v.string()) }),
+  /** It replaces or ends read-only access too. */
   setDelegate: defineMethod('set-delegate', {
     ...byCommands,
     request: v.strictObject({ address, userGuid: mailboxGuid, isGranted: v.boolean() }),

@@ -15,6 +15,7 @@ import { ruleMethods } from '../mailboxes/rule-methods.ts';
 import { profileMethods } from '../recipients/profile-methods.ts';
 import { recipientMethods } from '../recipients/recipient-methods.ts';
 import { accessMethods } from './access-methods.ts';
+import { sharingMethods } from './sharing-methods.ts';
 import { signInMethods } from './sign-in-methods.ts';
 
 /**
@@ -75,6 +76,8 @@ export const PINNED_METHODS: readonly Method[] = [
   recipientMethods.changeMembers,
   recipientMethods.removeGroup,
   accessMethods.setDelegate,
+  sharingMethods.addReader,
+  sharingMethods.setFolderGrant,
   accessMethods.addAppPassword,
   accessMethods.removeAppPassword,
   accessMethods.removePasskey,

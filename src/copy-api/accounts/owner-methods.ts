@@ -12,6 +12,7 @@ import { messageMethods } from '../mailboxes/message-methods.ts';
 import { ruleMethods } from '../mailboxes/rule-methods.ts';
 import { recipientMethods } from '../recipients/recipient-methods.ts';
 import { accessMethods } from './access-methods.ts';
+import { sharingMethods } from './sharing-methods.ts';
 
 /** The session in which an owner acts. */
 const ownerSchema = v.strictObject({
@@ -48,6 +49,8 @@ export const ownerMethods = {
   removePasskey: accessMethods.removePasskey,
   suspended: accessMethods.suspended,
   confirm: accessMethods.confirm,
+  folderGrants: sharingMethods.folderGrants,
+  setFolderGrant: sharingMethods.setFolderGrant,
   simpleRules: ruleMethods.simpleRules,
   setSimpleRules: ruleMethods.setSimpleRules,
   senderLists: ruleMethods.senderLists,

@@ -19,6 +19,7 @@ export const accessTypes = [
   'OpenIdLink',
   'Session',
   'FullAccess',
+  'ReadPermission',
   'FolderRight',
   'PublishedCalendar',
   'SendAs',

@@ -70,9 +70,9 @@ export const moveMethods = {
     request: v.strictObject({ guid: text }),
     response: v.object({ leftFor: v.nullable(text) }),
   }),
-  /** GUIDs of the mailboxes that share folders with others, which works within one storage group only. */
+  /** GUIDs of the mailboxes that must stay in one storage group with another (store/rules/ties.ts). */
   tiedMailboxes: defineMethod('tied-mailboxes', { ...byCommands, response: v.array(text) }),
-  /** The GUIDs of each owner and user between whom a folder right is in effect. */
+  /** The GUIDs of each owner and user of a shared folder who are tied. */
   ties: defineMethod('sharing-ties', {
     ...byCommands,
     response: v.array(v.object({ owner: text, user: text })),

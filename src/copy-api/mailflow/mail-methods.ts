@@ -31,6 +31,8 @@ const account = v.object({
   appPasswords: v.optional(v.array(v.string())),
   disabledProtocols,
   needsSecondFactor,
+  /** The delegate may only read. */
+  isReadOnly: v.optional(v.boolean()),
   webSessions: v.optional(v.array(v.string())),
 });
 
@@ -102,6 +104,8 @@ export const mailMethods = {
             appPasswords: v.array(v.strictObject({ name: v.string(), hash: v.string() })),
             /** Whether the user `userGuid` may open the mailbox. */
             isOpen: v.boolean(),
+            /** Set with `userGuid` if the mailbox has readers or is open to everyone (sharingMethods.holders). */
+            hasHolders: v.optional(v.boolean()),
             /** The session ends when the account has another one. */
             generation: count,
             disabledProtocols,

@@ -1,4 +1,5 @@
 /** What a front end does with calendars and address books for an authenticated user, without HTTP. */
+
 import { Semaphore } from '../../base/async/semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
@@ -13,6 +14,7 @@ import { membershipsOf } from '../../directory/group-membership.ts';
 import { isGone, locateGuids } from '../../directory/guid-locator.ts';
 import { askForMailbox } from '../../directory/locator.ts';
 import { MailboxRouter } from '../../directory/mailbox-router.ts';
+import { EVERYONE, type Grantee } from '../../store/mailbox-state.ts';
 import { davLimits } from '../limits.ts';
 import {
   type Access,
@@ -187,22 +189,31 @@ export class DavClient {
     return await Promise.all(addresses.map((address) => slots.run(() => ask(address)).catch(failed)));
   }
 
-  /** Lists a collection's shares with each grantee's current address. Grantees that were removed are left out. */
   async shares(target: Target): Promise<Share[]> {
-    const shares = await this.call('shares', target);
-    const locate = await locateGuids(this.#options.finders, shares);
-    return shares.flatMap((share) => {
-      const found = locate(share.guid);
-      return isGone(found) ? [] : { ...share, address: found === 'undecided' ? share.address : found.address };
+    return await this.withCurrentAddresses(await this.call('shares', target));
+  }
+
+  /** Grantees that were removed are left out. */
+  async withCurrentAddresses<T extends Grantee>(grantees: readonly T[]): Promise<T[]> {
+    const named = grantees.filter(({ guid }) => guid !== EVERYONE.guid);
+    const locate = await locateGuids(this.#options.finders, named);
+    return grantees.flatMap((grantee) => {
+      const found = grantee.guid === EVERYONE.guid ? 'undecided' : locate(grantee.guid);
+      return isGone(found) ? [] : { ...grantee, address: found === 'undecided' ? grantee.address : found.address };
     });
   }
 
-  /** Shares with the user or group that has this address now. Problem('ShareInvalid') */
-  async share(target: Target, address: string, level: ShareLevel): Promise<void> {
-    const found = await this.findPrincipal(target.user, address);
+  /** The user or group that has this address now. Null stands for everyone. Problem('ShareInvalid') */
+  async findGrantee(user: DavUser, address: string | null): Promise<Grantee> {
+    if (address === null) return EVERYONE;
+    const found = await this.findPrincipal(user, address);
     if (found?.type !== 'user' && found?.type !== 'group')
       throw new Problem('ShareInvalid', `Cannot share with ${address}: there is no such user. Check the address.`);
-    await this.call('share', { ...target, grantee: { guid: found.guid, address: found.address, level } });
+    return { guid: found.guid, address: found.address };
+  }
+
+  async share(target: Target, address: string | null, level: ShareLevel): Promise<void> {
+    await this.call('share', { ...target, grantee: { ...(await this.findGrantee(target.user, address)), level } });
   }
 }
 

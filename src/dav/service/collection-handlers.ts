@@ -3,7 +3,7 @@
 import { Problem } from '../../base/problem.ts';
 import { contactLimits } from '../../contacts/limits.ts';
 import { displayNameOf } from '../../mail/collection-names.ts';
-import { levelOfRights, SHARE_RIGHTS } from '../../mail/share-levels.ts';
+import { EVERYONE_GUID, levelOfRights, SHARE_RIGHTS } from '../../mail/share-levels.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import { EMPTY_TOKEN } from '../../store/collections/sync-state.ts';
 import { davLimits } from '../limits.ts';
@@ -44,9 +44,10 @@ export const collectionHandlers = {
 
   async shared(served, { user }) {
     const { store } = served;
-    const ownerIds = [user.guid, ...(user.groups?.guids ?? [])].flatMap((guid) => [
+    const ownerIds = [user.guid, ...(user.groups?.guids ?? []), EVERYONE_GUID].flatMap((guid) => [
       ...store.collections.grantedTo(guid).map(({ folder }) => folder.mailboxId),
       ...store.recipients.access.openTo(guid),
+      ...store.recipients.access.readableBy(guid),
     ]);
     const found: ListedCollection[] = [];
     for (const id of new Set(ownerIds)) {
@@ -96,7 +97,8 @@ export const collectionHandlers = {
       if (collection.kind === 'scheduling') throw notPermitted();
       if (collection.kind === 'addressBook' && level === 'freeBusy') refuse('an address book has no free/busy time');
       if (guid === context.mailbox.guid) refuse('that is the owner. Name another user');
-      if (!isSameCustomer(served, context.mailbox.address, address)) refuse('there is no such user. Check the address');
+      if (guid !== EVERYONE_GUID && !isSameCustomer(served, context.mailbox.address, address))
+        refuse('there is no such user. Check the address');
     }
     const grant = { guid, address: level === null ? '' : address, rights: level === null ? '' : SHARE_RIGHTS[level] };
     await served.store.collections.grant(await context.folderOf(collection), grant);

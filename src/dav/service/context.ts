@@ -14,7 +14,7 @@ import {
   SCHEDULING_INBOX,
 } from '../../mail/collection-names.ts';
 import { areSeparated } from '../../mail/customers.ts';
-import { levelOfRights } from '../../mail/share-levels.ts';
+import { EVERYONE_GUID, levelOfRights } from '../../mail/share-levels.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
 import { TimeSlice } from '../../mailbox/account/time-slice.ts';
@@ -134,7 +134,7 @@ export class MailboxContext {
   readonly slice: Slice;
   /** A delegate has full access. A colleague sees what is shared, and free/busy. A stranger is of another customer. */
   readonly role: 'owner' | 'delegate' | 'colleague' | 'stranger';
-  /** The GUIDs of the user and of the user's groups. */
+  /** The GUIDs of the user, of her groups and, for a colleague, of everyone. */
   readonly #holders: readonly string[];
 
   constructor(served: Served, user: DavUser, mailbox: Mailbox) {
@@ -144,7 +144,8 @@ export class MailboxContext {
     this.mailbox = mailbox;
     this.owner = principalOf(served.store, mailbox);
     this.slice = sliceOf(served, mailbox);
-    this.#holders = [user.guid, ...(user.groups?.guids ?? [])];
+    const everyone = isSameCustomer(served, user.address, mailbox.address) ? [EVERYONE_GUID] : [];
+    this.#holders = [user.guid, ...(user.groups?.guids ?? []), ...everyone];
     this.role = this.#findRole();
   }
 
@@ -205,7 +206,11 @@ export class MailboxContext {
     if (mailbox.guid === user.guid) return 'owner';
     const delegates = this.store.recipients.access.delegates(mailbox.id);
     if (this.#holders.some((guid) => delegates.includes(guid))) return 'delegate';
-    return isSameCustomer(this.served, user.address, mailbox.address) ? 'colleague' : 'stranger';
+    return this.#holders.includes(EVERYONE_GUID) || this.#isReader() ? 'colleague' : 'stranger';
+  }
+
+  #isReader(): boolean {
+    return this.store.recipients.access.readers(this.mailbox.id).some((guid) => this.#holders.includes(guid));
   }
 
   #accessTo(kind: CollectionName['kind'], folder: Folder | undefined): AccessLevel | undefined {
@@ -213,9 +218,11 @@ export class MailboxContext {
     if (this.isManager) return 'manage';
     if (this.role === 'delegate') return 'write';
     // A share ends when a rename or a new owner of a domain separates the two users.
-    if (this.role === 'stranger' || folder === undefined) return undefined;
-    const grants = this.store.collections.grants(folder).filter(({ guid }) => this.#holders.includes(guid));
-    return SHARE_LEVELS.findLast((level) => grants.some(({ rights }) => levelOfRights(rights) === level));
+    const all =
+      folder === undefined || !this.#holders.includes(EVERYONE_GUID) ? [] : this.store.collections.grants(folder);
+    const levels = all.filter(({ guid }) => this.#holders.includes(guid)).map(({ rights }) => levelOfRights(rights));
+    if (this.#isReader()) levels.push('read');
+    return SHARE_LEVELS.findLast((level) => levels.includes(level));
   }
 }
 

@@ -34,6 +34,8 @@ export interface HeldAccount {
   readonly isSingleFactor?: boolean | undefined;
   /** For a delegate's session: the GUID whose full access to the mailbox, or membership in the group, is watched. */
   readonly userGuid?: string | undefined;
+  /** That GUID had read-only access. The session ends when its kind of access changes. */
+  readonly isReadOnly?: boolean | undefined;
   /** The protocols that were disabled at the time of the login. */
   readonly disabledProtocols?: readonly string[] | undefined;
   /** The session ends when this protocol is disabled for the account. */
@@ -173,7 +175,7 @@ function questionAbout(sessions: readonly Session[]): AccountsRequest {
 
 function stillHolds(session: Session, account: AccountsResponse['accounts'][number] | undefined): boolean {
   if (!account || !isSamePassword(account.phc, session.phc) || account.generation !== session.generation) return false;
-  if (account.guid !== session.guid) return false;
+  if (account.guid !== session.guid || account.isReadOnly !== session.isReadOnly) return false;
   if (session.protocol !== undefined && account.disabledProtocols?.includes(session.protocol)) return false;
   if (session.isSingleFactor && account.needsSecondFactor) return false;
   if (session.webSession !== undefined && !account.webSessions?.includes(session.webSession)) return false;

@@ -46,7 +46,7 @@ test("app passwords: a login: says which one it was; it is nobody else's, and st
   assert.deepEqual([await logIn(ANNA, phone), await logIn(ANNA)], [{ ...own, appPassword: 'Phone' }, own]);
   const bo = await makeUser(store, 'bo@example.test');
   assert.equal(await opens(bo.address, phone), 'wrong');
-  await store.recipients.access.setDelegate(bo.id, anna.guid, true);
+  await store.recipients.access.setAccess(bo.id, anna.guid, 'full');
   assert.equal(await opens(`${ANNA}/bo`, phone), bo.address);
   const log = Buffer.concat(first.journal.records.map(({ payload }) => payload)).toString('latin1');
   assert.ok(log.includes('Phone') && !log.replaceAll('-', '').includes(phone.replaceAll('-', '').slice(0, 10)));

@@ -22,7 +22,6 @@ import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import type { LoginProtocol } from '../../settings/protocol-settings.ts';
 import { hashOfAppPassword } from '../../store/recipients/accounts/app-password-text.ts';
-import { findGroupAccess } from '../group-membership.ts';
 import { askAllGroups, type KnownGroups } from '../known-groups.ts';
 import { queryCandidates } from '../locator.ts';
 import type { LimitedDomains } from '../user-directory/domain-capacity.ts';
@@ -30,6 +29,7 @@ import { mailboxOfUser } from '../user-directory/mailbox-of-user.ts';
 import type { UserDirectory } from '../user-directory/user-directory.ts';
 import { askAboutAccounts, askForChangedAccounts } from './account-requests.ts';
 import { AccountWatch, type HeldAccount } from './account-watch.ts';
+import { findDelegation } from './delegation.ts';
 import { HashScheduler } from './hash-scheduler.ts';
 import { splitImported } from './imported-credential.ts';
 import { ImportedLogins, type ImportedLoginsOptions } from './imported-logins.ts';
@@ -271,30 +271,23 @@ export class Authenticator {
     const how = { outcome: 'ok', ...(appPassword && { appPassword: appPassword.name }) } as const;
     if (opened?.storageGroup === storageGroup && opened.mailboxId === mailboxId)
       return this.#hold({ ...how, ...namesOf(person) }, person, [own]);
-    const path = await this.#accessPath(own.guid, opened);
-    if (path === 'undecided') return { outcome: 'unavailable' };
-    if (opened === undefined || path === 'denied') {
+    const right = opened === undefined ? 'denied' : await findDelegation(this.#options.finders, person, opened);
+    if (right === 'undecided') return { outcome: 'unavailable' };
+    if (opened === undefined || right === 'denied') {
       this.#options.logger.warn({ user: person.address, mailbox: opened?.address }, 'login: no access to that mailbox');
       return { outcome: 'wrong' };
     }
     const { disabledProtocols } = opened.access;
-    const access = { ...namesOf(opened), disabledProtocols, phc: null, userGuid: path.at(-1)?.guid ?? own.guid };
+    const { path, userGuid, ...limit } = right;
+    const access = { ...namesOf(opened), disabledProtocols, phc: null, userGuid, ...limit };
     const memberships = path.map(({ id, member, ...group }) => ({
       ...group,
       mailboxId: id,
       phc: null,
       userGuid: member,
     }));
-    return this.#hold({ ...how, ...namesOf(opened), delegate: namesOf(person) }, person, [own, access, ...memberships]);
-  }
-
-  /** Empty if the access was granted to the user, and not to a group. */
-  async #accessPath(userGuid: string, opened: LoginMailbox | undefined): ReturnType<typeof findGroupAccess> {
-    if (opened === undefined) return 'denied';
-    const { storageGroup, access } = opened;
-    return access.isOpen
-      ? []
-      : await findGroupAccess(this.#options.finders, userGuid, { storageGroup, guid: access.guid });
+    const login = { ...how, ...namesOf(opened), delegate: namesOf(person), ...limit };
+    return this.#hold(login, person, [own, access, ...memberships]);
   }
 
   #hold(login: AcceptedLogin, person: LoginMailbox, accounts: readonly HeldAccount[]): LoginResult {

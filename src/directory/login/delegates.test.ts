@@ -17,7 +17,7 @@ async function story() {
   const [here, there] = [world.first.store, world.second.store];
   const [anna, bo] = [await makeUser(here, ANNA), await makeUser(here, BO)];
   const info = await there.recipients.access.createShared({ address: INFO, displayName: '' });
-  await there.recipients.access.setDelegate(info.id, anna.guid, true);
+  await there.recipients.access.setAccess(info.id, anna.guid, 'full');
   return { ...world, here, there, anna, bo, info };
 }
 
@@ -73,7 +73,7 @@ test('delegates: people of a directory: open it with that password, and nobody l
     directory.people.push({ id: name, identity: name, addresses: [`${name}@example.test`], displayName: '' });
   assert.deepEqual([await opens('cy'), await opens(INFO)], ['cy@example.test', 'wrong']);
   const cy = here.mailboxByAddress('cy@example.test') ?? there.mailboxByAddress('cy@example.test');
-  await there.recipients.access.setDelegate(info.id, cy?.guid ?? '', true);
+  await there.recipients.access.setAccess(info.id, cy?.guid ?? '', 'full');
   const ends = session(await logIn('cy', PASSWORD, INFO));
   assert.equal(await ends(), 0);
   directory.disabled.add('cy');
@@ -98,11 +98,7 @@ test('delegates: new addresses and moves of either side: the right stays, and is
 type Story = Awaited<ReturnType<typeof story>>;
 
 const changes: readonly (readonly [string, ends: number, (story: Story) => Promise<unknown>])[] = [
-  [
-    'her right is removed',
-    1,
-    ({ there, info, anna }) => there.recipients.access.setDelegate(info.id, anna.guid, false),
-  ],
+  ['her right is removed', 1, ({ there, info, anna }) => there.recipients.access.setAccess(info.id, anna.guid, null)],
   ['she gets a new password', 1, ({ here, anna }) => here.setCredential(anna.id, 'another')],
   ['she is locked', 1, ({ here, anna }) => here.recipients.setLocked(anna.id, true)],
   ['her own mailbox becomes shared', 1, ({ here, anna }) => here.recipients.access.setShared(anna.id, true)],
@@ -117,7 +113,8 @@ const changes: readonly (readonly [string, ends: number, (story: Story) => Promi
     "somebody else's right is removed",
     0,
     async ({ there: { recipients }, info, bo }) => {
-      for (const isGranted of [true, false]) await recipients.access.setDelegate(info.id, bo.guid, isGranted);
+      for (const isGranted of [true, false])
+        await recipients.access.setAccess(info.id, bo.guid, isGranted ? 'full' : null);
     },
   ],
 ];

@@ -7,6 +7,8 @@ export interface AcceptedLogin extends NamedMailbox {
   readonly outcome: 'ok';
   /** The user who logged in, if not the owner. A delegate may change the mail, but not the account. */
   readonly delegate?: NamedMailbox | undefined;
+  /** The delegate may only read. */
+  readonly isReadOnly?: boolean | undefined;
   /** The name of the app password, if the login used one. */
   readonly appPassword?: string | undefined;
 }

@@ -126,6 +126,13 @@ export const frontEndMethods = {
     request: v.object({ userGuid: mailboxGuid, groups: v.array(v.string()) }),
     response: v.nullable(v.boolean()),
   }),
+  /** Those of `groups` that contain the user, or null as for `isMember`. */
+  memberships: defineMethod('jmap-memberships', {
+    ...toFrontEnd,
+    level: neededLevel.sharedFolders,
+    request: v.object({ userGuid: mailboxGuid, groups: v.array(v.string()) }),
+    response: v.nullable(v.array(v.string())),
+  }),
   run: { ...copyMethods.run, ...toFrontEnd },
   download: { ...copyMethods.download, ...toFrontEnd },
 };

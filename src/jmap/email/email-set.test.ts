@@ -235,7 +235,7 @@ test('Email/copy: to another storage group: keeps bytes and metadata, and destro
   const create = { a: { id, mailboxIds }, b: { id: kept, mailboxIds, subject: 'x' }, c: { id: 'M1', mailboxIds } };
   const args = { fromAccountId: jo.accountId, accountId: team.accountId, create, onSuccessDestroyOriginal: true };
   assert.equal((await team.call('Email/copy', args)).type, 'fromAccountNotFound');
-  await team.store.recipients.access.setDelegate(team.mailbox.id, jo.mailbox.guid, true);
+  await team.store.recipients.access.setAccess(team.mailbox.id, jo.mailbox.guid, 'full');
   assert.equal((await jo.call('Email/copy', { ...args, ifFromInState: 'old' })).type, 'stateMismatch');
   assert.equal((await jo.call('Email/copy', { ...args, accountId: jo.accountId })).type, 'invalidArguments');
   await update(jo, id, { 'keywords/a': true });

@@ -12,8 +12,9 @@ import type { ActiveCopy } from '../../copy-api/client/active-copy.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { copyEndpoint, encodeHello, JMAP_SERVICE } from '../../copy-api/copy-protocol.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
-import { findMembership } from '../../directory/group-membership.ts';
+import { findMembership, UserGroups } from '../../directory/group-membership.ts';
 import { MailboxRouter } from '../../directory/mailbox-router.ts';
+import { jmapLimits } from '../core/limits.ts';
 import {
   type Access,
   accountNotFound,
@@ -43,12 +44,14 @@ export class CopyClient {
   constructor(options: CopyClientOptions) {
     this.#options = options;
     this.#router = new MailboxRouter(options, accountNotFound);
+    const groups = new UserGroups(options.finders, jmapLimits.cachedAccounts);
     const relays = [
+      handler(frontEndMethods.memberships, (request) => groups.among(request.userGuid, request.groups)),
       handler(frontEndMethods.run, (run) => this.run(copyMethods.run, run)),
       handler(frontEndMethods.download, (request) => this.call(request, copyMethods.download, request)),
       handler(sendersMethod, (userGuid) => findSenders(options.finders, userGuid)),
-      handler(frontEndMethods.isMember, async ({ userGuid, groups }) => {
-        const path = await findMembership(options.finders, userGuid, groups);
+      handler(frontEndMethods.isMember, async (request) => {
+        const path = await findMembership(options.finders, request.userGuid, request.groups);
         return path === 'undecided' ? null : path !== 'denied';
       }),
     ];

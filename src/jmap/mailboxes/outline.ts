@@ -39,7 +39,9 @@ function* outlineInSteps(context: AccountContext): Steps<MailboxEntry[]> {
   const { account, store, mailbox } = context;
   const listed = context.folders();
   const subscriptions = new Set(account.subscriptions().map((name) => name.normalize()));
-  const subscribed = new Set(listed.filter((folder) => subscriptions.has(account.nameOf(folder).normalize())));
+  // A visitor's subscriptions are in another storage group, and clients hide the folders that lack one.
+  const isSubscribed = (folder: Folder) => account.isVisitor || subscriptions.has(account.nameOf(folder).normalize());
+  const subscribed = new Set(listed.filter(isSubscribed));
   const ids = folderObjectIds(store, mailbox, listed);
   const annotatedIds = store.settings.annotatedFolderIds(mailbox.id, account.mailboxId);
   const folders = new Map<string, Folder | undefined>();

@@ -87,6 +87,7 @@ function freeNameOfNew(call: Call, record: JsonObject): string {
     () => parseProperties(settable, record),
     () => freeName(call, { name: given('name'), parentId: given('parentId') ?? null }),
     () => checkRole(call, given('role')),
+    () => checkPreferences(call, { isSubscribed: given('isSubscribed'), sortOrder: given('sortOrder') }),
   );
   return name;
 }
@@ -114,6 +115,7 @@ async function update(call: Call, mailboxId: string, patch: JsonObject): Promise
   const [newName] = checkAll(
     () => isMoved && freeName(call, { name, parentId }, entry),
     () => hasNewRole && checkRole(call, role),
+    () => checkPreferences(call, changes),
   );
   if (changes.sortOrder !== undefined) account.demand(folder, 'r');
   if (newName !== false) await account.renameFolder(account.nameOf(folder), newName);
@@ -139,7 +141,7 @@ async function destroy({ account, store, tree }: Call, mailboxId: string, remove
     throw new SetError('mailboxHasEmail', 'Cannot delete the mailbox: it has messages. Delete or move them first.');
   await account.deleteFolder(folder);
   tree.remove(mailboxId);
-  await account.unsubscribe(account.nameOf(folder));
+  if (!account.isVisitor) await account.unsubscribe(account.nameOf(folder));
 }
 
 function childrenFirst(call: Call, ids: readonly string[]): string[] {
@@ -218,7 +220,18 @@ function checkRole({ tree, role: userRole }: Call, role: string | null = null): 
     );
 }
 
+/** A visitor can store none of her own. */
+function checkPreferences(
+  { account }: Call,
+  wanted: { isSubscribed?: boolean | undefined; sortOrder?: number | undefined },
+): void {
+  if (!account.isVisitor) return;
+  if (wanted.isSubscribed === false) throw invalid('isSubscribed', 'this shared mailbox is always subscribed');
+  if (wanted.sortOrder) throw invalid('sortOrder', 'this shared mailbox has no sort order');
+}
+
 async function setPreferences({ account }: Call, folder: Folder, wanted: Partial<Settable>): Promise<void> {
+  if (account.isVisitor) return;
   const { isSubscribed, sortOrder, role } = wanted;
   await (isSubscribed ? account.subscribe(account.nameOf(folder)) : account.unsubscribe(account.nameOf(folder)));
   const values = [

@@ -60,7 +60,16 @@ async function office({ commitsAtOnce = true } = {}) {
     searchReader: searchHere,
     customers: () => customers,
   });
-  return { store, visitor, jo, guest, inbox, give, journal, accountOf, customers };
+  const reader = new Account({
+    store,
+    mailboxId: jo.mailboxId,
+    isDelegate: true,
+    isReadOnly: true,
+    clock,
+    turns,
+    searchReader: searchHere,
+  });
+  return { store, reader, visitor, jo, guest, inbox, give, journal, accountOf, customers };
 }
 
 test('account: a guest who may only read: every change is refused, whatever protocol asks', async () => {
@@ -182,7 +191,7 @@ test("account: a visitor's group has access to the whole mailbox: only full acce
   await store.settings.set(jo.mailboxId, { readers: [TEAM.guid] });
   assert.deepEqual([visitor.rightsIn(inbox), visitor.folders()], ['lr', jo.folders()]);
   await assert.rejects(visitor.createFolder(name), { code: 'NotPermitted' });
-  await store.recipients.access.setDelegate(jo.mailboxId, TEAM.guid, true);
+  await store.recipients.access.setAccess(jo.mailboxId, TEAM.guid, 'full');
   assert.equal((await visitor.createFolder(name)).mailboxId, jo.mailboxId);
 });
 
@@ -202,4 +211,24 @@ test('account: a visitor: nothing of her own is read or stored', async () => {
   assert.equal(journal.records.length, records);
   assert.deepEqual([visitor.subscriptions(), visitor.annotations(inbox, 'private')], [[], []]);
   assert.deepEqual([visitor.mailboxId < 0, visitor.findFolder('INBOX', 'r')], [true, undefined]);
+});
+
+test('account: a delegate who may only read: every change of the mailbox is refused', async () => {
+  const { reader, inbox, journal } = await office();
+  const records = journal.records.length;
+  const values = [{ name: '/private/a', value: Buffer.from('b') }];
+  const changes = [
+    () => reader.append(inbox, [message('second')]),
+    () => reader.expunge(inbox),
+    () => reader.createFolder('New'),
+    () => reader.renameFolder('Sent', 'Old'),
+    () => reader.deleteFolder(reader.findFolder('Sent', 'r') ?? assert.fail()),
+    () => reader.subscribe('INBOX'),
+    () => reader.unsubscribe('Sent'),
+    () => reader.setAnnotations(inbox, [{ scope: 'private', values }]),
+    () => reader.setAnnotations(undefined, [{ scope: 'shared', values }]),
+  ];
+  for (const change of changes) await assert.rejects(change, { code: 'NotPermitted' }, String(change));
+  await reader.changeFlags(inbox, FIRST, { operation: 'add', flags: FLAG_SEEN, keywords: ['Mine'] });
+  assert.equal(journal.records.length, records);
 });

@@ -37,6 +37,7 @@ import {
   EVERYONE,
   type FolderGrant,
   type Grantee,
+  READER_RIGHTS,
   type RightsHolder,
   SHARED,
   WHOLE_MAILBOX,
@@ -68,6 +69,8 @@ export interface AccountOptions {
   readonly isDelegate?: boolean | undefined;
   /** That delegate's GUID. A front end of the last release does not send it. */
   readonly delegateGuid?: string | undefined;
+  /** That delegate may change nothing. */
+  readonly isReadOnly?: boolean | undefined;
   readonly clock: Clock;
   /** `turns` and `searchReader` are shared by all accounts of the process. */
   readonly turns: SessionScheduler;
@@ -105,6 +108,7 @@ export class Account {
   readonly #visitor: Grantee | undefined;
   readonly #teacher: FilingListener | undefined;
   readonly #isDelegate: boolean;
+  readonly #ownRights: string;
   readonly #customers: AccountOptions['customers'];
   /** Whether responses may depend on folders of other mailboxes. */
   #hasSeenOthers: boolean;
@@ -119,11 +123,12 @@ export class Account {
     this.clock = clock;
     this.slice = new TimeSlice(clock, turns, mailboxId);
     this.messages = new AccountMessages(store, this, options.delegateGuid);
-    this.scripts = new AccountScripts(store, mailboxId, this.slice);
+    this.scripts = new AccountScripts(store, mailboxId, this.slice, options.isReadOnly);
     this.searchReader = searchReader;
     this.#store = store;
     this.#teacher = teacher;
     this.#isDelegate = isDelegate;
+    this.#ownRights = options.isReadOnly ? READER_RIGHTS : isDelegate ? DELEGATE_RIGHTS : ALL_RIGHTS;
     this.#customers = options.customers;
   }
 
@@ -155,13 +160,21 @@ export class Account {
   }
 
   #grantedRights(folder: FolderRef): string {
-    if (folder.mailboxId === this.mailboxId) return this.#isDelegate ? DELEGATE_RIGHTS : ALL_RIGHTS;
+    if (folder.mailboxId === this.mailboxId) return this.#ownRights;
     if (this.#isDelegate) return '';
     this.#hasSeenOthers = true;
     const { guid, address } = this.user;
     if (guid === '') return '';
     const isColleague = !this.#isSeparatedFrom(folder.mailboxId, address);
     return this.#store.settings.rightsOf(folder.id, { guid, groups: this.groups }, isColleague);
+  }
+
+  /** What an administrator has granted the user on another mailbox as a whole. */
+  mailboxRightsIn(mailboxId: number): string {
+    this.#hasSeenOthers = true;
+    if (this.#isDelegate) return '';
+    const isColleague = !this.#isSeparatedFrom(mailboxId, this.user.address);
+    return this.#store.settings.mailboxRightsOf(mailboxId, this.#holder(), isColleague);
   }
 
   #holder(): RightsHolder {
@@ -250,7 +263,7 @@ export class Account {
     if (place === undefined)
       throw new Problem('FolderNameInvalid', 'Cannot use this folder name: it is invalid. Choose another name.');
     if (place.mailboxId === this.mailboxId) {
-      this.#refuseVisitor();
+      this.#demandOwnMailbox();
       if (!isOthers(place.name)) return place;
       throw new Problem(
         'FolderNameReserved',
@@ -260,16 +273,13 @@ export class Account {
     const above = parentNames(place.name).map((each) => this.#store.folderByName(place.mailboxId, each));
     const parent = above.findLast((folder) => folder !== undefined);
     if (parent !== undefined) this.demand(parent, 'k');
-    else if (!this.#hasFullAccess(place.mailboxId) || isOthers(place.name)) throw notPermitted();
+    else if (this.mailboxRightsIn(place.mailboxId) !== DELEGATE_RIGHTS || isOthers(place.name)) throw notPermitted();
     return place;
   }
 
-  #hasFullAccess(mailboxId: number): boolean {
-    this.#hasSeenOthers = true;
-    return !this.#isDelegate && this.#store.settings.mailboxRightsOf(mailboxId, this.#holder()) === DELEGATE_RIGHTS;
-  }
-
-  #refuseVisitor(): void {
+  /** Before a change of the user's own folder list, subscriptions or annotations. */
+  #demandOwnMailbox(): void {
+    if (this.#ownRights === READER_RIGHTS) throw notPermitted();
     if (this.isVisitor)
       throw new Problem('MailboxElsewhere', 'Cannot store that here: your mailbox is in another storage group.');
   }
@@ -318,13 +328,13 @@ export class Account {
 
   /** `name` is that of a listed folder, which may be in another storage group. */
   async subscribe(name: string): Promise<void> {
-    this.#refuseVisitor();
+    this.#demandOwnMailbox();
     await this.#store.setSubscribed(this.mailboxId, name, true);
   }
 
   /** `renamed` has what `currentName` gives in the other storage groups. */
   async unsubscribe(name: string, renamed?: ReadonlyMap<string, string>): Promise<void> {
-    this.#refuseVisitor();
+    this.#demandOwnMailbox();
     const normal = normaliseMailboxName(name);
     if (normal === undefined) return;
     const stored = isOthers(normal) ? this.#store.subscriptions(this.mailboxId) : [];
@@ -342,7 +352,7 @@ export class Account {
   /** The change is atomic. Shared values require the write right (RFC 5464 3.3). */
   async setAnnotations(folder: FolderRef | undefined, changes: readonly ScopedAnnotations[]): Promise<void> {
     if (folder === undefined || changes.some(({ scope, values }) => scope === 'private' && values.length > 0))
-      this.#refuseVisitor();
+      this.#demandOwnMailbox();
     const placed = changes.map(({ scope, values }) => ({
       place: this.#annotationPlace(folder, scope, scope === 'shared' ? 'lw' : 'lr'),
       values,

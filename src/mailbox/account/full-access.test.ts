@@ -14,8 +14,8 @@ async function story() {
   const { access } = store.recipients;
   const [anna, bo] = [await makeMailbox(store, 'anna@example.test'), await makeMailbox(store, 'bo@example.test')];
   const info = await access.createShared({ address: 'info@example.test', displayName: '' });
-  await access.setDelegate(info.id, anna.mailbox.guid, true);
-  await access.setDelegate(anna.mailbox.id, bo.mailbox.guid, true);
+  await access.setAccess(info.id, anna.mailbox.guid, 'full');
+  await access.setAccess(anna.mailbox.id, bo.mailbox.guid, 'full');
   const turns = new SessionScheduler({ clock, sliceMs: 1, yieldTurn: async () => undefined });
   const open = (mailboxId: number, isDelegate = false) =>
     new Account({ store, mailboxId, isDelegate, clock, turns, searchReader: searchHere });
@@ -40,7 +40,7 @@ test('full access: in one storage group: all its folders are hers, also later on
   const inbox = account.findFolder(`${INFO}/INBOX`, 'lrswite') ?? assert.fail();
   await account.append(inbox, [newMessage('one')]);
   await assert.rejects(account.setRights(inbox, { ...anna.mailbox, rights: 'lr' }), NOT_PERMITTED);
-  await access.setDelegate(info.id, anna.mailbox.guid, false);
+  await access.setAccess(info.id, anna.mailbox.guid, null);
   assert.deepEqual([ofInfo(account), account.rightsIn(inbox)], [[`${INFO}/Orders`], '']);
   await assert.rejects(account.createFolder(`${INFO}/More`), NOT_PERMITTED);
 });

@@ -18,7 +18,11 @@ export function folderObjectId(
 }
 
 /** By folder id, for many folders of one mailbox. */
-export function folderObjectIds(store: MailQueries, mailbox: Mailbox, folders: readonly Folder[]): Map<number, string> {
+export function folderObjectIds(
+  store: Pick<MailQueries, 'imported'>,
+  mailbox: Mailbox,
+  folders: readonly Folder[],
+): Map<number, string> {
   const withOwn = store.imported.rows.withOwnValidity(folders);
   return new Map(withOwn.map(({ id, uidValidity }) => [id, printFolderId(mailbox.guid, uidValidity)]));
 }

@@ -1,5 +1,5 @@
 /** The Sieve scripts of an account. Throws the Problems of mail/sieve/script-set.ts and of MailStore. */
-import { temporaryProblem } from '../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
 import {
   checkCapacity,
   checkScript,
@@ -20,9 +20,11 @@ export class AccountScripts {
   readonly #store: Store;
   readonly #mailboxId: number;
   readonly #slice: TimeSlice;
+  readonly #isReadOnly: boolean;
   #login: string | undefined;
 
-  constructor(store: Store, mailboxId: number, slice: TimeSlice) {
+  constructor(store: Store, mailboxId: number, slice: TimeSlice, isReadOnly = false) {
+    this.#isReadOnly = isReadOnly;
     this.#slice = slice;
     this.#store = store;
     this.#mailboxId = mailboxId;
@@ -80,6 +82,8 @@ export class AccountScripts {
   /** Writes the change as one record. */
   change(next: (scripts: ScriptSet) => ScriptSet): Promise<void> {
     const checked = (scripts: ScriptSet): ScriptSet => {
+      if (this.#isReadOnly)
+        throw new Problem('NotPermitted', 'Cannot change the scripts: you may only read this mailbox. Ask its owner.');
       if (this.#login === undefined || this.#login === this.#currentLogin()) return next(scripts);
       throw temporaryProblem('Unauthorized', 'Cannot change the scripts: the account has changed. Log in again.');
     };

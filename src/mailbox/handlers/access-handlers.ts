@@ -10,7 +10,7 @@ export const accessHandlers: readonly CopyHandler[] = [
     store.recipients.access.delegates(mailboxAt(store, address).id),
   ),
   committed(accessMethods.setDelegate, (store, { address, userGuid, isGranted }) =>
-    store.recipients.access.setDelegate(mailboxAt(store, address).id, userGuid, isGranted),
+    store.recipients.access.setAccess(mailboxAt(store, address).id, userGuid, isGranted ? 'full' : null),
   ),
   committed(accessMethods.appPasswords, (store, { address }) =>
     store.recipients.access

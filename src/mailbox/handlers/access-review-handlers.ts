@@ -87,7 +87,6 @@ function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly
     ...access.passkeys(mailbox.id).map(credential('Passkey')),
     ...signInEntries(store, mailbox),
     ...folderRightEntries(store, mailbox, scope),
-    ...shareEntries(store, mailbox, scope),
     ...publicationEntries(store, mailbox),
     ...ruleEntries(store, mailbox, scope),
     ...scriptEntries(store, mailbox),
@@ -103,26 +102,19 @@ function senderListEntries(store: CopyStore, { id, address }: Mailbox): readonly
   );
 }
 
-function folderRightEntries(store: CopyStore, mailbox: Mailbox, { domains }: Scope): readonly AccessEntry[] {
+/** One entry for each grantee of mail folders, and one for each of calendars and address books. */
+function folderRightEntries(store: CopyStore, { id, address: mailbox }: Mailbox, { domains }: Scope): AccessEntry[] {
   const rights = store
-    .folders(mailbox.id)
+    .folders(id)
     .flatMap(({ id, name }) => store.settings.grants(id).map((grant) => ({ ...grant, folder: name })));
-  return [...Map.groupBy(rights, ({ guid }) => guid)].map(([guid, held]) => {
-    const entry = { type: 'FolderRight', mailbox: mailbox.address, details: folderList(held) } as const;
+  const shares = store.collections.of(id).flatMap((collection) => sharesOf(store, collection));
+  const byGrantee = [rights, shares].flatMap((grants) => [...Map.groupBy(grants, ({ guid }) => guid)]);
+  return byGrantee.map(([guid, held]) => {
+    const entry = { type: 'FolderRight', mailbox, details: folderList(held) } as const;
     if (guid === EVERYONE.guid) return { ...entry, name: 'anyone' };
     const address = held[0]?.address ?? '';
     const name = isInDomains(domains, address) ? address : '(outside your domains)';
     return { ...entry, name, guid, granteeGuid: guid };
-  });
-}
-
-/** The shares of calendars and address books, which are in effect wherever the user or group is. */
-function shareEntries(store: CopyStore, mailbox: Mailbox, { domains }: Scope): readonly AccessEntry[] {
-  const shares = store.collections.of(mailbox.id).flatMap((collection) => sharesOf(store, collection));
-  return [...Map.groupBy(shares, ({ guid }) => guid)].map(([guid, held]) => {
-    const address = held[0]?.address ?? '';
-    const name = isInDomains(domains, address) ? address : '(outside your domains)';
-    return { type: 'FolderRight', mailbox: mailbox.address, name, guid, granteeGuid: guid, details: folderList(held) };
   });
 }
 
@@ -150,7 +142,7 @@ function openedCollectionEntries(store: CopyStore, { guid, domains }: OfMailbox)
 function sharesOf({ collections }: CopyStore, collection: Collection) {
   const folder = collectionPath(collection, collections.properties(collection.folder)['displayName']);
   return collections.grants(collection.folder).map(({ guid, address, rights }) => {
-    return { guid, address, folder, rights: SHARE_ROLES[levelOfRights(rights)] };
+    return { guid, address, folder, rights: String(SHARE_ROLES[levelOfRights(rights)]) };
   });
 }
 
@@ -164,6 +156,7 @@ function grantedEntries({ recipients, settings }: CopyStore, { id, address }: Ma
   const held = (type: AccessEntry['type']) => (guid: string) => ({ type, mailbox: address, name: guid, guid });
   return [
     ...recipients.access.delegates(id).map(held('FullAccess')),
+    ...recipients.access.readers(id).map(held('ReadPermission')),
     ...recipients.senders(id).map(held('SendAs')),
     ...(settings.of(id).sendOnBehalf ?? []).map(held('SendOnBehalf')),
   ];
@@ -190,6 +183,9 @@ async function grantsTo(store: CopyStore, request: OfMailbox): Promise<readonly 
   await add(access.sendableBy(guid), ({ address }) => [{ type: 'CanSendAs', mailbox: address, name: address }]);
   await add(access.representedBy([guid]), ({ address }) => [
     { type: 'CanSendOnBehalf', mailbox: address, name: address },
+  ]);
+  await add(access.readableBy(guid), ({ address }) => [
+    { type: 'CanOpen', mailbox: address, name: address, details: 'read-only' },
   ]);
   await add(access.openTo(guid), (other) => [
     { type: 'CanOpen', mailbox: other.address, name: other.address },

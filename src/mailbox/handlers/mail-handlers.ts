@@ -7,6 +7,7 @@ import { directoryLimits } from '../../copy-api/limits.ts';
 import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
 import { isRehashOf } from '../../directory/login/imported-credential.ts';
 import { BEFORE_KEYS, joinCredential, splitCredential } from '../../directory/login/login-keys.ts';
+import { EVERYONE_GUID } from '../../mail/share-levels.ts';
 import { disabledProtocolsOf } from '../../settings/protocol-settings.ts';
 import type { Mailbox } from '../../store/mail-types.ts';
 import { type CopyHandler, type CopyStore, committed, type Served } from '../committed.ts';
@@ -104,6 +105,7 @@ function credentialOf(store: CopyStore, mailbox: Mailbox, userGuid: string | und
     isShared: recipients.access.isShared(id),
     appPasswords: recipients.access.validAppPasswords(id).map(({ name, hash }) => ({ name, hash })),
     isOpen: userGuid !== undefined && recipients.access.isDelegate(id, userGuid),
+    ...(userGuid !== undefined && hasHolders(store, id) && { hasHolders: true }),
     generation,
     ...protocolsField(settings, id),
     ...(needsSecondFactor(store, id) && { needsSecondFactor: true }),
@@ -117,6 +119,10 @@ function credentialOf(store: CopyStore, mailbox: Mailbox, userGuid: string | und
     ...(others.length > 0 && { others }),
     access,
   };
+}
+
+function hasHolders({ recipients: { access } }: CopyStore, mailboxId: number): boolean {
+  return access.readers(mailboxId).length > 0 || access.isDelegate(mailboxId, EVERYONE_GUID);
 }
 
 function protocolsField(settings: CopyStore['settings'], mailboxId: number) {
@@ -134,9 +140,9 @@ function openToDelegate(store: CopyStore, mailboxId: number, userGuid: string, p
   const isOpen = recipients.isGroup(mailboxId)
     ? parents.some(({ member, group }) => member === userGuid && group.id === mailboxId)
     : recipients.access.isDelegate(mailboxId, userGuid);
-  return mailbox !== undefined && isOpen
-    ? { guid: mailbox.guid, phc: null, generation: 0, ...protocolsField(store.settings, mailboxId) }
-    : null;
+  if (mailbox === undefined || !(isOpen || recipients.access.readers(mailboxId).includes(userGuid))) return null;
+  const protocols = protocolsField(store.settings, mailboxId);
+  return { guid: mailbox.guid, phc: null, generation: 0, ...protocols, ...(!isOpen && { isReadOnly: true }) };
 }
 
 /** Null if the mailbox allows no login: it is missing, locked or shared. */

@@ -70,7 +70,7 @@ test('protocols per user: a cached password, an app password, SCRAM and LDAP: re
 test("protocols per user: open sessions: those of the protocol end, also a delegate's, and a move keeps the setting", async () => {
   const { first, second, anna, logIn, outcome, session, set } = await setUp();
   const bo = await makeUser(second.store, BO);
-  await first.store.recipients.access.setDelegate(anna.id, bo.guid, true);
+  await first.store.recipients.access.setAccess(anna.id, bo.guid, 'full');
   const delegated = `${BO}/${ANNA}`;
   const logins = [
     ['IMAP', ANNA],

@@ -9,7 +9,7 @@ test("open sessions: listed for the user and for the opened mailbox, until they 
   const world = await loginWorld();
   const { store } = world.first;
   const [anna, info] = [await makeUser(store, ANNA), await makeUser(world.second.store, INFO)];
-  await world.second.store.recipients.access.setDelegate(info.id, anna.guid, true);
+  await world.second.store.recipients.access.setAccess(info.id, anna.guid, 'full');
   const sessions = new OpenSessions(world.authenticator, world.clock);
   const closed = [Promise.withResolvers<void>(), Promise.withResolvers<void>()] as const;
   const open = async (user: string, protocol: string, end: () => void = assert.fail) => {

@@ -12,7 +12,7 @@ import type { PlanContext } from '../plan-context.ts';
 import { planEndOfSessions, planLock } from '../recipients/accounts/plan-account.ts';
 import { recipientsSet, referencesTo } from '../recipients/plan-recipients.ts';
 import { planProfile } from '../recipients/profiles/plan-profile.ts';
-import { tiedFolderCount } from '../sharing/folder-rights.ts';
+import { tiesIn } from '../rules/ties.ts';
 import { BY_MAILBOX, type DataKind, ONLY_MOVED, part, type Revocation } from './data-kind.ts';
 
 const text = v.string();
@@ -235,7 +235,8 @@ export const forwarding: DataKind = {
         const [{ queries }, { id }] = [source, mailbox];
         const { keepsCopy = false, recipientIds = [], elsewhere = [] } = queries.recipients.recipientsOf(id) ?? {};
         const sendsOnTo = [...referencesTo(queries, recipientIds), ...elsewhere];
-        return { keepsCopy, ties: { sendsOnTo, sharedFolders: tiedFolderCount(source, mailbox) } };
+        const ties = tiesIn(source).filter(({ owner, user }) => [owner, user].includes(mailbox.guid));
+        return { keepsCopy, ties: { sendsOnTo, sharedFolders: ties.length } };
       },
       plan: ({ queries }, { id }, { keepsCopy, ties: { sendsOnTo } }) => {
         if (sendsOnTo.length === 0) return [];

@@ -46,7 +46,7 @@ async function fill(world: World): Promise<Mailbox> {
   await settings.setLimits(id, { messages: 1_000 });
   await settings.set(id, { recipientsPerHour: 5 });
   await recipients.change(id, { profile: { texts: { title: 'Buyer' }, photo: photoOf(1), imported: { fax: '2' } } });
-  await recipients.access.setDelegate(id, 'a'.repeat(32), true);
+  await recipients.access.setAccess(id, 'a'.repeat(32), 'full');
   await recipients.access.addAppPassword(id, 'phone');
   await recipients.access.addPasskey(id, { id: 'a2V5', name: 'laptop', site: 'example.test', publicKey: 'cHVibGlj' });
   await recipients.setSenders(id, ['b'.repeat(32)]);

@@ -102,9 +102,10 @@ function outlineChangedBy(fact: Fact): number | undefined {
     case 'SpecialUseSet':
     case 'SendingRowsSet':
     case 'ScriptsChanged':
-    case 'SettingsSet':
     case 'MailboxRemoved':
       return fact.mailboxId;
+    case 'SettingsSet':
+      return fact.values.some(({ name }) => name === 'readers') ? ANYONE : fact.mailboxId;
     case 'AnnotationsSet':
       return isRecentMark(fact) || fact.mailboxId === ANYONE ? undefined : fact.mailboxId;
     case 'RightsSet':

@@ -72,6 +72,10 @@ export class StoredSettings implements MailboxSettings {
     return allGrantsOn(this.#port.state(), folderId);
   }
 
+  granteesIn(mailboxId: number): readonly string[] {
+    return this.#port.state().mailboxState.granted.granteesIn(mailboxId);
+  }
+
   rightsHeldBy(guid: string): ReturnType<MailboxSettings['rightsHeldBy']> {
     return rightsHeldBy(this.#port.state(), guid);
   }
@@ -91,8 +95,8 @@ export class StoredSettings implements MailboxSettings {
     return sharedFolders(this.#port.state(), holder);
   }
 
-  mailboxRightsOf(mailboxId: number, holder: RightsHolder): string {
-    return mailboxRightsOf(this.#port.state(), mailboxId, holder);
+  mailboxRightsOf(mailboxId: number, holder: RightsHolder, isColleague: boolean): string {
+    return mailboxRightsOf(this.#port.state(), mailboxId, holder, isColleague);
   }
 
   annotations(place: AnnotationPlace): readonly Annotation[] {

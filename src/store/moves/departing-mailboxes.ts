@@ -25,7 +25,7 @@ import type { Queries } from '../queries.ts';
 import type { RemovedMailbox } from '../recipients/mailbox-rows.ts';
 import { planRecipientLeft } from '../recipients/plan-recipients.ts';
 import { MOVED_TO, movingAnnotation, recipientAnnotation } from '../recipients/recipient-annotations.ts';
-import { sharingPairs } from '../sharing/folder-rights.ts';
+import { type Tie, tiesIn } from '../rules/ties.ts';
 import type {
   FolderOutline,
   MovedContents,
@@ -100,13 +100,13 @@ export class DepartingMailboxes {
     });
   }
 
-  /** The GUIDs of the mailboxes whose move would end the sharing of a folder. */
+  /** The GUIDs of the mailboxes that must stay with another one (rules/ties.ts). */
   tied(): readonly string[] {
     return [...new Set(this.ties().flatMap(({ owner, user }) => [owner, user]))];
   }
 
-  ties(): ReturnType<typeof sharingPairs> {
-    return sharingPairs(this.#port.state());
+  ties(): readonly Tie[] {
+    return tiesIn(this.#port.state());
   }
 
   messages({ folderId, afterUid, sinceModseq, newFrom }: MessagesWanted): MovedMessages {

@@ -29,7 +29,7 @@ export interface MovedMailbox {
   readonly createdMs: number;
   /** The id of its user in the directory. */
   readonly identity?: string | undefined;
-  /** `sharedFolders` counts the folders that tie it to another mailbox by their rights. The move ends that sharing. */
+  /** `sharedFolders` counts its ties to other mailboxes (rules/ties.ts), which the move would end. */
   readonly ties: { readonly sharedFolders: number };
   readonly folders: readonly MovedFolder[];
 }

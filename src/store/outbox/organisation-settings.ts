@@ -101,7 +101,7 @@ export class StoredOrganisationSettings implements OrganisationSettings {
   }
 }
 
-export function settingsOf({ mailboxState }: PlanContext): readonly Annotation[] {
+export function settingsOf({ mailboxState }: Pick<PlanContext, 'mailboxState'>): readonly Annotation[] {
   return mailboxState.annotations({ mailboxId: ALL_MAILBOXES, folderId: WHOLE_MAILBOX, owner: SHARED });
 }
 

@@ -71,8 +71,4 @@ export class MembershipRows {
     if (this.#cache?.lsn !== lsn) this.#cache = { lsn, grantees: new BoundedMap(CACHED_GRANTEES) };
     return this.#cache;
   }
-
-  hasFullAccess(mailboxId: number, userGuid: string): boolean {
-    return this.granteesOf(userGuid).some((guid) => this.#queries.access.isDelegate(mailboxId, guid));
-  }
 }

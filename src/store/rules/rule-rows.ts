@@ -35,6 +35,11 @@ export class RuleRows {
     return this.#owners();
   }
 
+  /** The scripts of all mailboxes that contain this text. It scans the table. */
+  scriptsWith(part: string): { readonly mailboxId: number; readonly text: string }[] {
+    return this.#scripts.where('instr(text, ?)', part).map((row) => ({ ...scriptOf(row), mailboxId: Number(row[0]) }));
+  }
+
   /** Without a name, returns the active script. */
   script(mailboxId: number, name: string | undefined): NamedScript | undefined {
     const [row] =

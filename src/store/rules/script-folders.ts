@@ -1,14 +1,14 @@
 /**
  * The folders that a mailbox's scripts can file into: its own, and shared ones under the names that LIST gives them.
- * The rights are those that an IMAP session of the mailbox has at the time of the delivery.
+ * The rights are those at the time of the delivery. Only the folders and groups of this storage group count.
  */
 import { areSeparated } from '../../mail/customers.ts';
 import { isOthers, normaliseMailboxName, parentNames, printFolderId } from '../../mail/mailbox-name.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { Folder } from '../mail-types.ts';
-import { ALL_RIGHTS } from '../mailbox-state.ts';
+import { ALL_RIGHTS, DELEGATE_RIGHTS, type RightsHolder } from '../mailbox-state.ts';
 import type { PlanContext } from '../plan-context.ts';
-import { rightsOf } from '../sharing/folder-rights.ts';
+import { mailboxRightsOf, rightsOf } from '../sharing/folder-rights.ts';
 import { type FolderPlace, placeOfName } from '../sharing/other-users.ts';
 import { hasAll } from '../sharing/rights.ts';
 
@@ -19,12 +19,15 @@ export function folderNamesById(queries: PlanContext['queries'], mailboxId: numb
   return new Map(folders.map(({ uidValidity, name }) => [printFolderId(guid, uidValidity), name]));
 }
 
+type Source = Pick<PlanContext, 'queries' | 'mailboxState'>;
+type Site = Pick<MailSite, 'customers'>;
+
 export class ScriptFolders {
-  readonly #present: PlanContext;
-  readonly #site: MailSite;
+  readonly #present: Source;
+  readonly #site: Site;
   readonly #mailboxId: number;
 
-  constructor(state: PlanContext, site: MailSite, mailboxId: number) {
+  constructor(state: Source, site: Site, mailboxId: number) {
     this.#present = state;
     this.#site = site;
     this.#mailboxId = mailboxId;
@@ -42,24 +45,25 @@ export class ScriptFolders {
     const place = placeOfName(this.#present.queries, this.#mailboxId, name);
     if (place === undefined || isOthers(place.name) || this.#folderAt(place) !== undefined) return undefined;
     if (place.mailboxId === this.#mailboxId) return place;
-    const { queries } = this.#present;
     const parent = parentNames(place.name)
       .flatMap((each) => this.#folderAt({ ...place, name: each }) ?? [])
       .at(-1);
     const isAllowed =
       parent === undefined
-        ? queries.memberships.hasFullAccess(place.mailboxId, queries.mailboxById(this.#mailboxId)?.guid ?? '')
+        ? mailboxRightsOf(this.#present, place.mailboxId, ...this.#standingIn(place.mailboxId)) === DELEGATE_RIGHTS
         : hasAll(this.rightsIn(parent), 'ik');
     return isAllowed ? place : undefined;
   }
 
   rightsIn(folder: Folder): string {
     if (folder.mailboxId === this.#mailboxId) return ALL_RIGHTS;
-    const addressOf = (id: number): string => this.#present.queries.mailboxById(id)?.address ?? '';
-    const customers = this.#site.customers?.() ?? {};
-    const isColleague = !areSeparated(customers, addressOf(this.#mailboxId), addressOf(folder.mailboxId));
-    const guid = this.#present.queries.mailboxById(this.#mailboxId)?.guid ?? '';
-    return rightsOf(this.#present, folder.id, { guid, groups: [] }, isColleague);
+    return rightsOf(this.#present, folder.id, ...this.#standingIn(folder.mailboxId));
+  }
+
+  #standingIn(ownerId: number): [holder: RightsHolder, isColleague: boolean] {
+    const [user, owner] = [this.#mailboxId, ownerId].map((id) => this.#present.queries.mailboxById(id));
+    const isSeparated = areSeparated(this.#site.customers?.() ?? {}, user?.address ?? '', owner?.address ?? '');
+    return [{ guid: user?.guid ?? '', groups: [] }, !isSeparated];
   }
 
   #folderAt({ mailboxId, name }: FolderPlace): Folder | undefined {

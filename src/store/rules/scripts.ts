@@ -203,7 +203,7 @@ export function planScripts(
 }
 
 /** The values are not validated again, because the store's checksums protect them. */
-export function readOrganisation(state: PlanContext): Organisation {
+export function readOrganisation(state: Pick<PlanContext, 'mailboxState'>): Organisation {
   const settings = settingsOf(state);
   const read = (start: string): unknown[] =>
     settings.filter(({ name }) => name.startsWith(start)).map(({ value }): unknown => JSON.parse(value.toString()));

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SCHEMA_VERSION_WITH_GRANTED_RIGHTS } from '../database/migrations.ts';
+import { PREVIOUS_LEVEL } from '../../base/format-levels.ts';
+import { missingMigrations, SCHEMA_VERSION_WITH_GRANTED_RIGHTS } from '../database/migrations.ts';
 import { digestApplied } from '../digest.ts';
 import type { Fact } from '../facts.ts';
 import { MAX_RIGHTS, REMOVED_MAILBOX_RETENTION_MS } from '../limits.ts';
-import { EVERYONE } from '../mailbox-state.ts';
+import { ALL_MAILBOXES, EVERYONE } from '../mailbox-state.ts';
+import { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import { Queries } from '../queries.ts';
+import { tiesIn } from '../rules/ties.ts';
 import type { StorageGroup } from '../storage-group.ts';
 import { granteeById } from '../testing/grantees.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
@@ -73,12 +76,10 @@ test('folder rights: owner and user move in either order: the right holds throug
     const home = isOwnerFirst ? there : store;
     assert.deepEqual(home.settings.grants(inboxIn(home)), [{ guid: bo.guid, address: BO, rights: 'lr' }]);
     assert.equal(home.settings.rightsOf(inboxIn(home), { guid: bo.guid, groups: [] }, true), 'lr');
-    assert.deepEqual([store.departing.tied(), there.departing.tied()], [[], []]);
     await home.createFolder(idOf(home, ANNA), 'INBOX/Plans');
     await move(store, there, (isOwnerFirst ? bo : anna).guid);
     assert.deepEqual(accessOf(there, BO), ['lr', 2]);
     assert.deepEqual(accessOf(there, SECOND), ['', 0]);
-    assert.deepEqual(there.departing.tied(), [anna.guid, bo.guid]);
   }
 });
 
@@ -154,4 +155,30 @@ test('folder rights: many levels inherit many grantees: every level has them all
     existing().map(({ id }) => store.settings.grants(id).length),
     names.map(() => grantees),
   );
+});
+
+test('ties: a shared folder: ties its users only until the format level is raised', async () => {
+  const { world, store, anna, bo } = await sharing();
+  const schemaVersion = missingMigrations(0, PREVIOUS_LEVEL).at(-1)?.version ?? 0;
+  const { database } = asOldData(world, { schemaVersion });
+  const before = tiesIn({ queries: new Queries(database), mailboxState: new MailboxStateQueries(database) });
+  assert.deepEqual([before, store.departing.ties()], [[{ owner: anna.guid, user: bo.guid }], []]);
+});
+
+test("ties: the user's or the organisation's script: ties her to the owner of a folder that it can file into", async () => {
+  const inbox = `Other Users/${ANNA}/INBOX`;
+  for (const [name, rights, isOwn, isTied] of [
+    [inbox, 'i', true, true],
+    [inbox, 'i', false, true],
+    [inbox, 'lr', true, false],
+    [`${inbox}/New`, 'ik', true, true],
+    [`Other Users/\${owner}/INBOX`, 'li', true, true],
+    ['INBOX', 'li', true, false],
+  ] as const) {
+    const { store, anna, bo } = await sharing();
+    await store.settings.setRights(inboxIn(store), { ...bo, rights });
+    const text = `require "fileinto"; fileinto "${name}";`;
+    await store.scripts.change(isOwn ? bo.id : ALL_MAILBOXES, () => [{ name: 'rules', text, isActive: true }]);
+    assert.deepEqual(store.departing.tied(), isTied ? [anna.guid, bo.guid] : [], `${name} ${rights}`);
+  }
 });

@@ -9,7 +9,7 @@ import { parentNames } from '../../mail/mailbox-name.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { folderOrProblem } from '../folders/plan-folders.ts';
 import { MAX_RIGHTS } from '../limits.ts';
-import type { Folder, Mailbox } from '../mail-types.ts';
+import type { Folder } from '../mail-types.ts';
 import {
   ALL_RIGHTS,
   ANYONE,
@@ -55,22 +55,6 @@ export function rightsHeldBy(source: Source, guid: string): { readonly folder: F
   });
 }
 
-/** The number of folders whose sharing would stop working if this mailbox left the storage group. */
-export function tiedFolderCount(source: Source, { id, guid }: Mailbox): number {
-  const { queries } = source;
-  const isInUse = (grant: FolderGrant): boolean => queries.mailboxByGuid(grant.guid)?.isRemoved === false;
-  const own = queries.folders(id).filter((folder) => isMailFolder(folder) && grantsOn(source, folder.id).some(isInUse));
-  return own.length + rightsHeldBy(source, guid).length;
-}
-
-/** The GUIDs of each owner and user between whom a right is in effect. */
-export function sharingPairs({ queries, mailboxState }: Source): { readonly owner: string; readonly user: string }[] {
-  return mailboxState.granted.pairs().flatMap((ids) => {
-    const [owner, user] = ids.map((id) => queries.mailboxById(id)?.guid);
-    return owner === undefined || user === undefined ? [] : { owner, user };
-  });
-}
-
 /** Returns no facts if nothing changes. Problem('FolderNotFound' | 'RightsInvalid' | 'TooManyRights') */
 export function planRights(state: PlanContext, folderId: number, wanted: FolderGrant): Fact[] {
   const owner = state.queries.mailboxById(folderOrProblem(state, folderId).mailboxId);
@@ -96,9 +80,10 @@ export function removalOf({ folderId, guid }: Pick<GrantedRight, 'folderId' | 'g
   return { type: 'RightsGranted', folderId, guid, address: '', rights: '' };
 }
 
-/** One list of facts for each entry of the folder. */
+/** One list of facts for each entry of the folder. A collection has the share of EVERYONE among the named ones. */
 export function planRevocations(state: PlanContext, folderId: number): Fact[][] {
-  return allGrantsOn(state, folderId).map((grant) => [factOf(folderId, { ...grant, rights: '' })]);
+  const everyones = everyonesRights(state, folderId) === '' ? [] : [[factOf(folderId, { ...EVERYONE, rights: '' })]];
+  return [...everyones, ...grantsOn(state, folderId).map((grant) => [removalOf(grant)])];
 }
 
 /** A new folder starts with the rights of its parent. */
@@ -136,9 +121,9 @@ function guidsOf({ queries }: Source, { guid, groups }: RightsHolder): readonly 
 }
 
 /** What an administrator has granted the user on the whole mailbox. */
-export function mailboxRightsOf(source: Source, mailboxId: number, holder: RightsHolder): string {
+export function mailboxRightsOf(source: Source, mailboxId: number, holder: RightsHolder, isColleague: boolean): string {
   const { access, memberships } = source.queries;
-  const guids = guidsOf(source, holder);
+  const guids = [...guidsOf(source, holder), ...(isColleague ? [EVERYONE.guid] : [])];
   if (access.delegatesOf(mailboxId).some((guid) => guids.includes(guid))) return DELEGATE_RIGHTS;
   return guids.some((guid) => memberships.readableBy(guid).includes(mailboxId)) ? READER_RIGHTS : '';
 }
@@ -151,7 +136,7 @@ export function rightsOf(source: Source, folderId: number, holder: RightsHolder,
   if (owner.guid === holder.guid) return ALL_RIGHTS;
   const given = mailboxState.granted.rightsOf(folderId, isColleague ? guidsOf(source, holder) : [holder.guid]);
   const everyones = isColleague ? everyonesRights(source, folderId) : '';
-  return inOrder(mailboxRightsOf(source, owner.id, holder) + given + everyones);
+  return inOrder(mailboxRightsOf(source, owner.id, holder, isColleague) + given + everyones);
 }
 
 /** The mail folders of others that the user may list, provided that their owners are colleagues. */
@@ -159,7 +144,10 @@ export function sharedFolders(source: Source, holder: RightsHolder): Folder[] {
   const { queries, mailboxState } = source;
   const guids = guidsOf(source, holder);
   const isOthers = (id: number): boolean => (queries.mailboxById(id)?.guid ?? holder.guid) !== holder.guid;
-  const opened = guids.flatMap((guid) => [...queries.access.openTo(guid), ...queries.memberships.readableBy(guid)]);
+  const opened = [...guids, EVERYONE.guid].flatMap((guid) => [
+    ...queries.access.openTo(guid),
+    ...queries.memberships.readableBy(guid),
+  ]);
   const whole = new Set(opened.filter(isOthers));
   const granted = guids.flatMap((guid) => mailboxState.granted.heldBy(guid));
   const listed = granted.flatMap(({ folderId, rights }) => (rights.includes('l') ? folderId : []));

@@ -4,7 +4,9 @@
  * in a database from before this table.
  */
 import type { StatementSync } from 'node:sqlite';
+import { neededLevel } from '../../base/format-levels.ts';
 import type { Database } from '../database/database.ts';
+import { missingMigrations } from '../database/migrations.ts';
 import { type Row, wholeRow } from '../database/row-sum.ts';
 import { TableRows } from '../database/table-rows.ts';
 import type { FactOf } from '../facts.ts';
@@ -14,10 +16,12 @@ export type GrantedRight = Omit<FactOf<'RightsGranted'>, 'type'>;
 const GUID_DIGITS = 32;
 
 export class GrantedRights {
+  readonly #database: Database;
   readonly #rows: TableRows;
   readonly #pairs: () => StatementSync;
 
   constructor(database: Database) {
+    this.#database = database;
     this.#rows = new TableRows(database, 'granted_right');
     this.#pairs = database.prepareLater(`SELECT DISTINCT f.mailbox, m.id FROM granted_right r
       CROSS JOIN folder f ON f.id = r.folder CROSS JOIN mailbox m ON m.guid = r.guid WHERE f.name NOT GLOB '/*'`);
@@ -25,6 +29,14 @@ export class GrantedRights {
 
   onFolder(folderId: number): GrantedRight[] {
     return this.#rows.where('folder = ?', folderId).map(grantedRightOf);
+  }
+
+  granteesIn(mailboxId: number): string[] {
+    const rows = this.#rows.where(
+      "folder IN (SELECT id FROM folder WHERE mailbox = ? AND name NOT GLOB '/*')",
+      mailboxId,
+    );
+    return [...new Set(rows.map((row) => grantedRightOf(row).guid))];
   }
 
   /** Includes the folders of removed mailboxes. */
@@ -42,8 +54,12 @@ export class GrantedRights {
     return rows.map((row) => grantedRightOf(row).rights).join('');
   }
 
-  /** The ids of each owner and grantee of a mail folder that this storage group has both of, in use or not. */
-  pairs(): readonly (readonly [number, number])[] {
+  /**
+   * The ids of each owner and grantee of a mail folder that this storage group has both of, while a copy of the last
+   * release can become active. That one honours only the rights of its own users.
+   */
+  pairsBeforeUpgrade(): readonly (readonly [number, number])[] {
+    if (missingMigrations(this.#database.schemaVersion, neededLevel.sharedFolders).length === 0) return [];
     return this.#pairs().all() as unknown as [number, number][];
   }
 

@@ -135,6 +135,12 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
     chosenBy,
     columns: ['PublishEnabled', 'DetailLevel'],
   },
+  'Set-MailboxFolderPermission': {
+    command: 'Get-MailboxFolderPermission',
+    chosenBy,
+    key: 'User',
+    columns: ['AccessRights'],
+  },
   'Set-MailboxDatabase': {
     command: 'Get-MailboxDatabase',
     chosenBy,

@@ -1,8 +1,8 @@
-/** Move-Mailbox changes nothing but the storage group. It needs -Force to separate users who share folders. */
+/** Move-Mailbox changes nothing but the storage group. */
 import { moveMethods } from '../../../src/copy-api/mailboxes/move-methods.ts';
 import { sendToAll } from '../checks.ts';
 import type { Dice, Operation } from '../dice.ts';
-import type { Model, Recipient } from '../model.ts';
+import type { Model } from '../model.ts';
 import { OPERATOR, STORAGE_GROUPS } from '../world/names.ts';
 
 export const move: Operation = {
@@ -13,13 +13,11 @@ export const move: Operation = {
     return async (scene) => {
       const mailbox = scene.model.find(OPERATOR, parameters.Identity[0], 'mailbox');
       if (mailbox?.storageGroup === parameters.TargetDatabase) return;
-      const ties = mailbox === undefined ? [] : tiesOf(scene.model, mailbox);
-      const isFree = Force || ties.length === 0 || (ties.every(({ isLive }) => !isLive) && 'either');
       const rows = await scene.run(
         OPERATOR,
         'Move-Mailbox',
         { ...parameters, ...(Force && { Force }) },
-        mailbox !== undefined && isFree,
+        mailbox !== undefined,
       );
       if (rows === undefined || mailbox === undefined) return;
       mailbox.storageGroup = parameters.TargetDatabase;
@@ -69,10 +67,4 @@ function drawMove(dice: Dice, { mailboxes }: Model) {
   if (mailbox === undefined) return undefined;
   const TargetDatabase = dice.oneOf(STORAGE_GROUPS.filter((each) => each !== mailbox.storageGroup));
   return { Identity: [dice.nameOf(mailbox)] as const, TargetDatabase };
-}
-
-/** Those in its storage group with whom it shares folders, in either direction. */
-function tiesOf({ recipients }: Model, mailbox: Recipient): readonly Recipient[] {
-  const near = recipients.filter(({ storageGroup }) => storageGroup === mailbox.storageGroup);
-  return near.filter((each) => each.readers.has(mailbox) || mailbox.readers.has(each));
 }

@@ -29,7 +29,7 @@ export class JmapAccess {
     const ports = { clock, random: new SeededRandom(4), logger, turns, searchReader: searchHere };
     for (const group of groups)
       group.services.set(JMAP_SERVICE, (_hello, channel) => {
-        const service = new JmapService(ports);
+        const service = new JmapService({ ...ports, customers: () => world.cluster.customers() });
         service.serve(group.store);
         service.join(channel);
       });

@@ -115,7 +115,8 @@ export class World {
   accountOf(login: LoginResult): Account | undefined {
     if (login.outcome !== 'ok') return undefined;
     const { store } = this.cluster.hosted(login.storageGroup);
-    const session = { store, mailboxId: login.mailboxId, isDelegate: login.delegate !== undefined };
+    const { mailboxId, delegate, isReadOnly } = login;
+    const session = { store, mailboxId, isDelegate: delegate !== undefined, isReadOnly };
     const parts = { clock: this.clock, turns: this.#turns, searchReader: searchHere };
     return new Account({ ...session, ...parts, customers: () => this.cluster.customers() });
   }

@@ -28,6 +28,7 @@ const endings: Readonly<Record<AccessType, Ending>> = {
   OpenIdLink: revoke,
   Session: (words) => (words.guid ? `Remove-MailboxPermission ${words.mailbox} -User ${words.guid}` : revoke(words)),
   FullAccess: ({ mailbox, name }) => `Remove-MailboxPermission ${mailbox} -User ${name}`,
+  ReadPermission: ({ mailbox, name }) => `Remove-MailboxPermission ${mailbox} -User ${name}`,
   FolderRight: revoke,
   PublishedCalendar: revoke,
   SendAs: ({ mailbox, name }) => `Remove-ADPermission ${mailbox} -User ${name}`,
@@ -70,7 +71,7 @@ export const accessEntryColumns: readonly Column[] = [
     name: 'SuspendedBy',
     type: 'text',
     description:
-      "Why it has no effect at present: PasswordReset, Conversion, DisabledInDirectory, AccountDisabled, ExternalRedirect, CalendarPublishingEnabled, or StorageGroup if the user of a folder right is not in the folder's. Otherwise null.",
+      'Why it has no effect at present: PasswordReset, Conversion, DisabledInDirectory, AccountDisabled, ExternalRedirect, CalendarPublishingEnabled, or, during an upgrade, StorageGroup. Otherwise null.',
   },
   { name: 'Since', type: 'time', description: 'When the credential was created or the session began.' },
   {

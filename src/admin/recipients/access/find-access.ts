@@ -6,10 +6,11 @@ import type { AdminContext } from '../../context.ts';
 import { askEachHost, reachableWith } from '../../each-host.ts';
 import { askEach, listAll } from '../../each-storage-group.ts';
 import { storageGroupsOf } from '../../objects.ts';
-import { granteesWith, groupsWith, namesAsMember } from '../groups.ts';
+import { groupsWith, namesAsMember } from '../groups.ts';
 import type { FoundMailbox } from '../mailboxes.ts';
 import { currentRecipients } from '../references.ts';
 import { directorySettings } from '../sign-in/directory-requests.ts';
+import { granteeNames } from './grantees.ts';
 import { rightsThroughGroups } from './group-rights.ts';
 import { ruleCopies } from './rule-copies.ts';
 import { type OpenSession, openSessionsMethod } from './session-methods.ts';
@@ -82,8 +83,8 @@ async function withCurrentTarget(context: AdminContext, entries: readonly Access
 async function withUserNames(context: AdminContext, entries: readonly AccessEntry[]): Promise<readonly AccessEntry[]> {
   const guids = [...new Set(entries.flatMap(({ guid }) => guid ?? []))];
   if (guids.length === 0) return entries;
-  const users = await granteesWith(context, guids);
-  const nameOf = ({ guid, name }: AccessEntry) => (guid ? (users.get(guid)?.mailbox.address ?? guid) : name);
+  const granteeName = await granteeNames(context, guids);
+  const nameOf = ({ guid, name }: AccessEntry) => (guid ? granteeName(guid) : name);
   return entries.map((entry) => ({ ...entry, name: nameOf(entry) }));
 }
 

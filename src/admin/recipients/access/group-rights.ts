@@ -18,9 +18,10 @@ export async function rightsThroughGroups(
   }));
   const entries: AccessEntry[] = [];
   for (const [guid, [first]] of (await walkMemberships(sources, [userGuid])).paths) {
-    const through = { throughGroup: first?.address, details: `as a member of ${first?.address}` };
-    for (const entry of await grantsTo(guid))
-      entries.push(entry.type === 'DelegatedRule' ? entry : { ...entry, ...through });
+    for (const entry of await grantsTo(guid)) {
+      const details = [entry.details ?? [], `as a member of ${first?.address}`].flat().join(', ');
+      entries.push(entry.type === 'DelegatedRule' ? entry : { ...entry, throughGroup: first?.address, details });
+    }
   }
   return entries;
 }

@@ -5,6 +5,7 @@
  */
 import { isProblem } from '../../../base/problem.ts';
 import type { AccessEntry, AccessType } from '../../../copy-api/accounts/review-methods.ts';
+import { EVERYONE_GUID } from '../../../mail/share-levels.ts';
 import type { AdminContext } from '../../context.ts';
 import { orUndefinedOnProblem } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
@@ -21,6 +22,7 @@ const sentences: Readonly<Partial<Record<AccessType, (mailbox: string, names: st
   Passkey: (mailbox, names) => `the passkeys of ${mailbox} stay valid (${names})`,
   OpenIdLink: (mailbox) => `the linked account at the OpenID provider can still log in to ${mailbox}`,
   FullAccess: (mailbox, names) => `${names} can still open ${mailbox}`,
+  ReadPermission: (mailbox, names) => `${names} can still read ${mailbox}`,
   FolderRight: (mailbox, names) => `folders of ${mailbox} stay shared with ${names}`,
   PublishedCalendar: (mailbox, names) => `calendars of ${mailbox} stay published (${names})`,
   SendAs: (mailbox, names) => `${names} can still send as ${mailbox}`,
@@ -74,7 +76,14 @@ const setByUser: readonly AccessType[] = [
   'CanOpenFolder',
   'DelegatedRule',
 ];
-const everything: readonly AccessType[] = [...setByUser, 'FullAccess', 'SendAs', 'SendOnBehalf', 'Forwarding'];
+const everything: readonly AccessType[] = [
+  ...setByUser,
+  'FullAccess',
+  'ReadPermission',
+  'SendAs',
+  'SendOnBehalf',
+  'Forwarding',
+];
 
 /** The types that an administrator may wrongly believe to have ended, for each kind of change. */
 export const accessAfter = {
@@ -101,8 +110,10 @@ export async function warnOfFormerDelegate(
   opened: FoundMailbox,
   userGuid: string,
 ): Promise<void> {
-  const isRelevant = ({ type, name, granteeGuid }: AccessEntry) =>
-    type === 'FolderRight' ? name === 'anyone' || granteeGuid === userGuid : rules.includes(type);
+  const isRelevant = ({ type, name, guid, granteeGuid }: AccessEntry) =>
+    type === 'FolderRight'
+      ? name === 'anyone' || granteeGuid === userGuid
+      : guid === EVERYONE_GUID || rules.includes(type);
   warn(context, opened, (await remaining(context, opened)).filter(isRelevant));
   for (const { type, mailbox, details } of await groupAccess(context, userGuid))
     if (type === 'CanOpen' && mailbox === opened.mailbox.address)

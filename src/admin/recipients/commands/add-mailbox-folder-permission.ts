@@ -1,21 +1,14 @@
-/** Add-MailboxFolderPermission: shares a calendar or address book, or changes the level of a share. */
+/** Add-MailboxFolderPermission: shares a mail folder, calendar or address book, or changes the level of a share. */
 import { z } from 'zod';
-import { SHARE_ROLES } from '../../../mail/share-levels.ts';
 import { declareCommand } from '../../command.ts';
-import { addShare, shareColumns, shareParameters } from '../access/collection-shares.ts';
+import { setShare, shareColumns, shareParameters, shareRole } from '../access/folder-permissions.ts';
 
 export const addMailboxFolderPermission = declareCommand({
   name: 'Add-MailboxFolderPermission',
-  synopsis: 'Shares a calendar or address book with a user or group.',
+  synopsis: 'Shares a mail folder, calendar or address book.',
   description:
-    "Works for users, shared mailboxes and rooms, across storage groups and within one customer. It also changes the level of an existing share, as Exchange's Set-MailboxFolderPermission does. A group's share applies to its current members. Private events show only their times.",
-  parameters: () =>
-    z.strictObject({
-      ...shareParameters,
-      AccessRights: z
-        .enum(Object.values(SHARE_ROLES))
-        .describe('AvailabilityOnly: only the times, of a calendar. Reviewer: read. Editor: read and write.'),
-    }),
+    "Works for users, shared mailboxes and rooms, across storage groups and within one customer. It also changes the role of an existing share. A group's share applies to its current members. Subfolders that are created later inherit the rights; existing ones do not. Private events show only their times.",
+  parameters: () => z.strictObject({ ...shareParameters, AccessRights: shareRole }),
   positional: ['Identity', 'User', 'AccessRights'],
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
@@ -26,9 +19,13 @@ export const addMailboxFolderPermission = declareCommand({
   columns: shareColumns,
   examples: [
     {
+      line: 'Add-MailboxFolderPermission anna@example.test:/Inbox -User ben@example.test -AccessRights Reviewer',
+      what: "Ben may read Anna's inbox, and no other folder.",
+    },
+    {
       line: 'Add-MailboxFolderPermission room1@example.test:/Calendar -User staff@example.test -AccessRights Reviewer',
       what: "The members of staff@example.test may read the room's calendar.",
     },
   ],
-  handler: async (context, given) => [await addShare(context, given.Identity, given.User, given.AccessRights)],
+  handler: async (context, given) => [await setShare(context, given)],
 });

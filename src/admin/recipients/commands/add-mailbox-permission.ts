@@ -2,16 +2,19 @@
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { flag } from '../../parameters/schemas.ts';
-import { accessColumns, accessParameters, grantAccess } from '../access/full-access.ts';
+import { accessColumns, accessParameters, accessRights, grantAccess } from '../access/full-access.ts';
 
 export const addMailboxPermission = declareCommand({
   name: 'Add-MailboxPermission',
-  synopsis: "Grants a user or group full access to a shared mailbox, or to another user's.",
+  synopsis: "Grants a user or group full or read-only access to a shared mailbox, or to another user's.",
   description:
-    "The user logs in as USER/MAILBOX with the user's own password. If both are in one storage group, the mailbox also appears under Other Users. Full access does not include sending from its addresses: see -SendAs. A group's right applies to its current members, including those of nested groups.",
+    "The mailbox appears under Other Users and in the webmail, and the user can log in as USER/MAILBOX with the user's own password. The right replaces the one that the user had. Neither includes sending from its addresses: see -SendAs. A group's right applies to its current members, including those of nested groups.",
   parameters: () =>
     z.strictObject({
       ...accessParameters,
+      AccessRights: accessRights
+        .default('FullAccess')
+        .describe('FullAccess, or ReadPermission to read mail, calendars and contacts and change nothing.'),
       SendAs: flag('Also grants Send As, as Add-ADPermission does. For shared mailboxes only.'),
     }),
   positional: ['Identity', 'User'],
@@ -19,7 +22,7 @@ export const addMailboxPermission = declareCommand({
   confinedTo: 'domains',
   change: { asks: false, describe: ({ Identity: identity, User: user }) => `Let ${user} open ${identity}` },
   columns: accessColumns,
-  table: ['User', 'SendAs', 'LoginName', 'InFolderList'],
+  table: ['User', 'AccessRights', 'SendAs', 'LoginName'],
   examples: [
     {
       line: 'Add-MailboxPermission info@example.test -User anna@example.test -SendAs',

@@ -1,19 +1,22 @@
-/** Get-MailboxFolderPermission: with whom calendars and address books are shared. */
+/** Get-MailboxFolderPermission: with whom mail folders, calendars and address books are shared. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { shareColumns, shareParameters, shareRows } from '../access/collection-shares.ts';
+import { shareColumns, shareParameters, shareRows } from '../access/folder-permissions.ts';
 
 export const getMailboxFolderPermission = declareCommand({
   name: 'Get-MailboxFolderPermission',
-  synopsis: 'Shows with whom a calendar or address book is shared.',
+  synopsis: 'Shows with whom a mail folder, calendar or address book is shared.',
   description:
-    'Lists the shares that the user or an administrator has granted. With a mailbox alone, it lists all its calendars and address books. Get-MailboxAccess shows the rights on mail folders.',
+    'Lists the shares that the user or an administrator has granted. With a mailbox alone, it lists all its calendars and address books, and the mail folders that are shared.',
   parameters: () => z.strictObject({ Identity: shareParameters.Identity }),
   permission: 'View-Only Administrator',
   confinedTo: 'domains',
   columns: shareColumns,
   examples: [
-    { line: 'Get-MailboxFolderPermission anna@example.test', what: "Lists Anna's calendars and address books." },
+    {
+      line: 'Get-MailboxFolderPermission anna@example.test',
+      what: "Lists Anna's calendars, address books and shared folders.",
+    },
   ],
   handler: (context, { Identity: identity }) => shareRows(context, identity),
 });

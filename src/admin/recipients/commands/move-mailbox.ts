@@ -1,6 +1,8 @@
 /** Move-Mailbox: selects and validates the mailboxes. The target's host moves them (transfer/mailbox-moves.ts). */
 import { z } from 'zod';
-import { isProblem, Problem } from '../../../base/problem.ts';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { abbreviatedList, isProblem, Problem } from '../../../base/problem.ts';
+import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { moveMethods } from '../../../copy-api/mailboxes/move-methods.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
@@ -9,6 +11,7 @@ import { copyHost, findStorageGroup, type StorageGroup } from '../../objects.ts'
 import { flag, lineOfText, storageGroupIdentity } from '../../parameters/schemas.ts';
 import { transferMethods } from '../../transfer-methods.ts';
 import { warnOfMovedLimits } from '../age-limit-changes.ts';
+import { granteesWith } from '../groups.ts';
 import { type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from '../mailboxes.ts';
 import { unfinishedMovesTo } from '../removal/removed-mailboxes.ts';
 
@@ -16,7 +19,7 @@ export const moveMailbox = declareCommand({
   name: 'Move-Mailbox',
   synopsis: 'Moves mailboxes to another storage group.',
   description:
-    "Moves mailboxes with all their contents to another storage group while they are in use. Mail clients are disconnected once and keep their caches: UIDs do not change. Mail that arrives meanwhile is delivered once. Groups and forwarding are unchanged. It warns if the target's defaults change a mailbox's age limits. Shared folders work only within one storage group; a mailbox that would leave behind a user with whom it shares one is refused unless you use -Force. The rights are kept, and work again when both are in one storage group. If the command is interrupted, run it again. The source data is kept for 30 days; if the target loses the mailbox, Connect-Mailbox -MoveSource restores it.",
+    "Moves mailboxes with all their contents to another storage group while they are in use. Mail clients are disconnected once and keep their caches: UIDs do not change. Mail that arrives meanwhile is delivered once. Groups and forwarding are unchanged. It warns if the target's defaults change a mailbox's age limits. Shared folders stay shared. But a mail rule files only into folders of its own storage group, so a move that would separate a rule from its shared folder is refused unless you use -Force. If the command is interrupted, run it again. The source data is kept for 30 days; if the target loses the mailbox, Connect-Mailbox -MoveSource restores it.",
   parameters: () =>
     z
       .strictObject({
@@ -28,7 +31,7 @@ export const moveMailbox = declareCommand({
           .optional(),
         TargetDatabase: storageGroupIdentity.describe('The target storage group, as server\\name or by name.'),
         SourceDatabase: storageGroupIdentity.describe('Moves every mailbox of this storage group.').optional(),
-        Force: flag('Moves a mailbox although folder rights stop working.'),
+        Force: flag('Moves a mailbox although mail rules can no longer file into a shared folder.'),
       })
       .refine(({ Identity: names, SourceDatabase: from }) => (names === undefined) !== (from === undefined), {
         error: 'specify the mailboxes: by name, or all of one storage group with -SourceDatabase',
@@ -66,26 +69,29 @@ export const moveMailbox = declareCommand({
     for (const found of moving) checkMode(found, target);
     for (const { group, mailbox } of wanted)
       if (group.name === target.name) context.reportProgress(`${mailbox.address} is in ${target.identity} already`);
-    const together = await movingTogether(context, moving);
-    const tied = moving.find(({ mailbox }) => together.get(mailbox.guid) === false);
-    if (tied !== undefined && !isForced) throw wouldSeparate(tied);
+    const leftBehind = await partnersLeftBehind(context, moving);
+    const tied = moving.find(({ mailbox }) => leftBehind.get(mailbox.guid)?.size);
+    const loss =
+      formatLevelOf(document) < neededLevel.sharedFolders
+        ? 'shared folders need one storage group until Set-ClusterVersion has finished the upgrade'
+        : "a mail rule files into the other's shared folder, which works within one storage group only";
+    if (tied !== undefined && !isForced)
+      throw await wouldSeparate(context, tied, [...(leftBehind.get(tied.mailbox.guid) ?? [])], loss);
     await warnOfMovedLimits(
       context,
       moving.map(({ group, mailbox }) => ({ mailbox, from: group.name, to: target.name })),
     );
     const rows = [];
     for (const { group, mailbox } of moving) {
-      const isWhole = together.get(mailbox.guid);
-      const order = { guid: mailbox.guid, from: group.name, to: target.name, endsTies: isForced || isWhole === true };
+      const left = leftBehind.get(mailbox.guid);
+      const order = { guid: mailbox.guid, from: group.name, to: target.name, endsTies: isForced || left?.size === 0 };
       const host = copyHost(target, undefined, 'move to');
       const { address, pauseMs } = await context.askHost(host, transferMethods.moveMailbox, order, (line) =>
         context.reportProgress(line),
       );
       context.reportProgress(`${address} is in ${target.identity}`);
-      if (isWhole === false)
-        context.reportProgress(
-          `Warning: folder rights between ${address} and users of ${group.identity} are suspended. See Get-MailboxAccess`,
-        );
+      if (left?.size)
+        context.reportProgress(`Warning: ${address} has left a mailbox in ${group.identity}, and ${loss}`);
       rows.push({
         Identity: address,
         SourceDatabase: group.identity,
@@ -112,23 +118,23 @@ async function findMoving(context: AdminContext, target: StorageGroup, identity:
   }
 }
 
-/**
- * By the GUID of each mailbox that shares folders: whether all its partners move too, so that the sharing only pauses.
- */
-async function movingTogether(context: AdminContext, moving: readonly FoundMailbox[]): Promise<Map<string, boolean>> {
-  const together = new Map<string, boolean>();
+/** By the GUID of each tied mailbox: the GUIDs of its partners that do not move too. */
+async function partnersLeftBehind(context: AdminContext, moving: readonly FoundMailbox[]) {
+  const left = new Map<string, Set<string>>();
   const guids = new Set(moving.map(({ mailbox }) => mailbox.guid));
   for (const source of new Set(moving.map(({ group }) => group.name)))
     for (const { owner, user } of await context.askActiveCopy(source, moveMethods.ties, undefined))
       for (const guid of [owner, user])
-        together.set(guid, together.get(guid) !== false && guids.has(owner) && guids.has(user));
-  return together;
+        left.set(guid, new Set([owner, user]).difference(guids).union(left.get(guid) ?? new Set()));
+  return left;
 }
 
-function wouldSeparate({ group, mailbox: { address } }: FoundMailbox): Problem {
+async function wouldSeparate(context: AdminContext, { mailbox }: FoundMailbox, partners: string[], loss: string) {
+  const found = await granteesWith(context, partners);
+  const names = partners.map((guid) => found.get(guid)?.mailbox.address ?? guid);
   return new Problem(
     'MailboxTied',
-    `Cannot move ${address}: folders are shared with users who stay in ${group.identity}, and sharing works within one storage group only. Move them in the same command (Get-MailboxAccess names them), or give -Force to suspend the sharing.`,
+    `Cannot move ${mailbox.address} away from ${abbreviatedList(names, 3)}: ${loss}. Move them in the same command, or give -Force.`,
   );
 }
 

@@ -1,12 +1,13 @@
-/** Remove-MailboxFolderPermission: ends the share of a calendar or address book. */
+/** Remove-MailboxFolderPermission: ends the share of a mail folder, calendar or address book. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { removeShare, shareParameters } from '../access/collection-shares.ts';
+import { removeShare, shareParameters } from '../access/folder-permissions.ts';
 
 export const removeMailboxFolderPermission = declareCommand({
   name: 'Remove-MailboxFolderPermission',
-  synopsis: 'Ends the share of a calendar or address book.',
-  description: 'It takes effect at once. The user keeps any access through a group, or through full access.',
+  synopsis: 'Ends the share of a mail folder, calendar or address book.',
+  description:
+    'It takes effect at once. The user keeps any access through a group, Default or a right on the whole mailbox.',
   parameters: () => z.strictObject(shareParameters),
   positional: ['Identity', 'User'],
   permission: 'Recipient Administrator',

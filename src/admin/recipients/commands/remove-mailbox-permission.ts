@@ -1,19 +1,22 @@
-/** Remove-MailboxPermission: revokes full access to a mailbox. */
+/** Remove-MailboxPermission: revokes full or read-only access to a mailbox. */
 
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { flag } from '../../parameters/schemas.ts';
-import { accessParameters, revokeAccess } from '../access/full-access.ts';
+import { accessParameters, accessRights, revokeAccess } from '../access/full-access.ts';
 import { warnOfFormerDelegate } from '../access/remaining-access.ts';
 
 export const removeMailboxPermission = declareCommand({
   name: 'Remove-MailboxPermission',
-  synopsis: "Revokes a user's full access to a mailbox.",
+  synopsis: "Revokes a user's full or read-only access to a mailbox.",
   description:
     "The user's connections to that mailbox are closed within about two seconds, and its folders leave Other Users at once.",
   parameters: () =>
     z.strictObject({
       ...accessParameters,
+      AccessRights: accessRights
+        .optional()
+        .describe('FullAccess or ReadPermission. By default, the one that the user has.'),
       SendAs: flag('Also revokes Send As, as Remove-ADPermission does. For shared mailboxes only.'),
     }),
   positional: ['Identity', 'User'],

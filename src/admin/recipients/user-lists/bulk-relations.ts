@@ -11,7 +11,7 @@ import { listAll } from '../../each-storage-group.ts';
 import { relayDomains } from '../../mailflow/relay-domains.ts';
 import { mustHaveRole, type Permission } from '../../permissions.ts';
 import { sendersPart } from '../access/accepted-senders.ts';
-import { addShare, shareRows } from '../access/collection-shares.ts';
+import { setShare, shareRows } from '../access/folder-permissions.ts';
 import { delegatesOf, grantAccess } from '../access/full-access.ts';
 import { changeSenders, sendersOf } from '../access/send-as-rights.ts';
 import { sendOnBehalfPart } from '../access/send-on-behalf.ts';
@@ -60,7 +60,7 @@ function calendarRight(role: string, better = role): Right {
       (await shareRows(context, calendarOf(owner)))
         .filter((row) => row['AccessRights'] === role || row['AccessRights'] === better)
         .map((row) => row['User']),
-    grant: (context, owner, user) => addShare(context, calendarOf(owner), user, role),
+    grant: (context, owner, User) => setShare(context, { Identity: calendarOf(owner), User, AccessRights: role }),
   };
 }
 

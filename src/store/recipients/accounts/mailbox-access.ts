@@ -32,10 +32,13 @@ export interface MailboxAccess {
   /** The GUIDs of the delegates' mailboxes or groups, which may be in any storage group. */
   delegates(mailboxId: number): readonly string[];
   isDelegate(mailboxId: number, userGuid: string): boolean;
-  /** Includes access through a group in this storage group. */
-  hasFullAccess(mailboxId: number, userGuid: string): boolean;
-  /** Records nothing if the right is unchanged. Problem('OwnerHasAllRights' | 'TooManyDelegates') */
-  setDelegate(mailboxId: number, userGuid: string, isGranted: boolean): Promise<void>;
+  /** Those with read-only access. */
+  readers(mailboxId: number): readonly string[];
+  /**
+   * A user or group has one kind of access, or none. Records nothing if it is unchanged.
+   * Problem('OwnerHasAllRights' | 'TooManyDelegates')
+   */
+  setAccess(mailboxId: number, userGuid: string, access: 'full' | 'read' | null): Promise<void>;
 
   /**
    * `openTo` returns the ids of the mailboxes that the user may open, and `sendableBy` those of the mailboxes and
@@ -43,6 +46,7 @@ export interface MailboxAccess {
    */
   openTo(userGuid: string): readonly number[];
   sendableBy(userGuid: string): readonly number[];
+  readableBy(userGuid: string): readonly number[];
   /** The ids of the mailboxes on whose behalf one of these users or groups may send. */
   representedBy(guids: readonly string[]): readonly number[];
 
@@ -110,19 +114,16 @@ export class StoredAccess implements MailboxAccess {
     return this.#rows.isDelegate(mailboxId, userGuid);
   }
 
-  hasFullAccess(mailboxId: number, userGuid: string): boolean {
-    return this.#port.state().queries.memberships.hasFullAccess(mailboxId, userGuid);
+  readers(mailboxId: number): readonly string[] {
+    return this.#port.state().queries.settings.of(mailboxId).readers ?? [];
   }
 
-  setDelegate(mailboxId: number, userGuid: string, isGranted: boolean): Promise<void> {
-    return this.#change(mailboxId, (_state, { address, guid }) => {
-      if (this.isDelegate(mailboxId, userGuid) === isGranted) return [];
-      const cannot = `Cannot grant access to ${address}`;
-      if (guid === userGuid) throw new Problem('OwnerHasAllRights', `${cannot}: that is its owner. Name another user.`);
-      if (isGranted && this.delegates(mailboxId).length >= MAX_DELEGATES)
-        throw new Problem('TooManyDelegates', `${cannot}: ${MAX_DELEGATES} users have it already. Remove one first.`);
-      return [{ type: 'FullAccessSet', mailboxId, userGuid, isGranted }];
-    });
+  setAccess(mailboxId: number, userGuid: string, access: 'full' | 'read' | null): Promise<void> {
+    return this.#change(mailboxId, (state, mailbox) => planAccess(state, mailbox, userGuid, access));
+  }
+
+  readableBy(userGuid: string): readonly number[] {
+    return this.#port.state().queries.memberships.readableBy(userGuid);
   }
 
   openTo(userGuid: string): readonly number[] {
@@ -232,6 +233,27 @@ export class StoredAccess implements MailboxAccess {
       if (facts.length > 0) this.#port.record(facts, source);
     });
   }
+}
+
+function planAccess(state: PlanContext, owner: Mailbox, userGuid: string, access: 'full' | 'read' | null): Fact[] {
+  const { id: mailboxId, address, guid } = owner;
+  const settings = state.queries.settings.of(mailboxId);
+  const [delegates, readers] = [state.queries.access.delegatesOf(mailboxId), settings.readers ?? []];
+  const before = delegates.includes(userGuid) ? 'full' : readers.includes(userGuid) ? 'read' : null;
+  if (before === access) return [];
+  const cannot = `Cannot grant access to ${address}`;
+  if (guid === userGuid) throw new Problem('OwnerHasAllRights', `${cannot}: that is its owner. Name another user.`);
+  if (before === null && delegates.length + readers.length >= MAX_DELEGATES)
+    throw new Problem('TooManyDelegates', `${cannot}: ${MAX_DELEGATES} users have it already. Remove one first.`);
+  const kinds = [before, access];
+  // An empty list stays, so that its record wakes the sessions of the last reader too (folders/listeners.ts).
+  const next = access === 'read' ? [...readers, userGuid] : readers.filter((each) => each !== userGuid);
+  return [
+    ...(kinds.includes('full')
+      ? [{ type: 'FullAccessSet', mailboxId, userGuid, isGranted: access === 'full' } as const]
+      : []),
+    ...(kinds.includes('read') ? planMailboxSettings(state, mailboxId, { ...settings, readers: next }) : []),
+  ];
 }
 
 /** Returns no facts if the mailbox already has this type. */

@@ -137,13 +137,13 @@ function Protocols({ user }: { user: Row }) {
 
 function Delegates({ mailbox }: { mailbox: Row }) {
   return (
-    <Panel title="Full access" actions={<TaskButton task={grantAccess(mailbox)} kind="small" />}>
+    <Panel title="Mailbox access" actions={<TaskButton task={grantAccess(mailbox)} kind="small" />}>
       <List
         isPlain
         command="Get-MailboxPermission"
         parameters={{ Identity: mailbox['Identity'] }}
         empty="No other user may open this mailbox."
-        columns={['User', 'LoginName']}
+        columns={['User', 'AccessRights', 'LoginName']}
         tasks={(permission) => [revokeAccess(mailbox, permission)]}
       />
     </Panel>

@@ -51,11 +51,13 @@ export const convertMailbox = (mailbox: Row): Task => ({
 
 export const grantAccess = (mailbox: Row): Task => ({
   label: 'Grant access',
-  intro: 'This user, or each member of this group, may then read, file and delete all mail in this mailbox.',
+  intro:
+    'This user, or each member of this group, may then read all mail in this mailbox. With full access, they may also file and delete it.',
   command: 'Add-MailboxPermission',
   ...onObject(mailbox),
   fields: [
     { name: 'User', suggests: 'users' },
+    { name: 'AccessRights', label: 'Access', unset: 'Full access', choices: { ReadPermission: 'Read only' } },
     ...(isShared(mailbox) ? [{ name: 'SendAs', label: 'May also send from this address' }] : []),
   ],
   ...(isShared(mailbox) && { initial: { SendAs: 'true' } }),

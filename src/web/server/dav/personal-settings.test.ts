@@ -65,7 +65,7 @@ test("personal settings: a shared mailbox's managers: each has her own colour, a
   const { world, anna, ben } = await start(t);
   const { store, mailbox } = await world.addUser('team@a.test');
   await store.recipients.access.setShared(mailbox.id, true);
-  for (const { user } of [anna, ben]) await store.recipients.access.setDelegate(mailbox.id, user.guid, true);
+  for (const { user } of [anna, ben]) await store.recipients.access.setAccess(mailbox.id, user.guid, 'full');
   const path = `/dav/calendars/${mailbox.guid}/default/`;
   assert.equal(await patch(anna, path, { [COLOUR]: '#AA0000', 'C:calendar-description': 'Ours' }), '200');
   assert.deepEqual(await read(anna, path, [COLOUR, 'C:calendar-description']), ['#AA0000', 'Ours']);

@@ -1,5 +1,7 @@
 /** A user's rights as the privileges of RFC 3744, RFC 4791 6.1.1 and RFC 6638 6. */
+
 import type { AccessLevel } from '../../../dav/protocol.ts';
+import { EVERYONE_GUID } from '../../../mail/share-levels.ts';
 import type { Exchange } from './exchange.ts';
 import type { Resource } from './resources.ts';
 import { hrefOf } from './urls.ts';
@@ -46,7 +48,8 @@ export function currentPrivileges(resource: Resource): string {
 /** The user's own entry, and for a collection that she manages, its shares. The ACL method can change none of them. */
 export async function accessControlList(resource: Resource, { dav, user }: Exchange): Promise<string> {
   const entry = (guid: string, names: readonly string[]): string => {
-    const principal = element('D:principal', hrefElement(hrefOf('principals', guid)));
+    const who = guid === EVERYONE_GUID ? element('D:authenticated') : hrefElement(hrefOf('principals', guid));
+    const principal = element('D:principal', who);
     return element('D:ace', principal + element('D:grant', printed(names)) + element('D:protected'));
   };
   const own = entry(user.guid, namesOf(resource));

@@ -193,7 +193,7 @@ test('second factor: added: other protocols take only app passwords, also of del
   const world = await pageWorld();
   const { ask, enter, opens, logIn, http, first, anna, bo, directory } = world;
   directory.people.push(CARA);
-  await first.store.recipients.access.setDelegate(bo.id, anna.guid, true);
+  await first.store.recipients.access.setAccess(bo.id, anna.guid, 'full');
   for (const [user, name] of [
     [ANNA, `${ANNA}/${BO}`],
     ['cara', 'cara'],

@@ -29,7 +29,7 @@ test('self-service: login: a wrong password waits as in IMAP, and no app passwor
   const { password } = await ask(await enter('anna'), 'add-app-password', { name: 'Phone' });
   assert.equal((await logIn(ANNA, password)).outcome, 'ok');
   await assert.rejects(enter(ANNA, password), /403.*app password/);
-  await first.store.recipients.access.setDelegate(bo.id, anna.guid, true);
+  await first.store.recipients.access.setAccess(bo.id, anna.guid, 'full');
   await assert.rejects(enter(`${ANNA}/${BO}`), /403.*your own mailbox only/);
 });
 

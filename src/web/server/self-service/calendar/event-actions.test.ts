@@ -248,7 +248,7 @@ test('event actions: a new private event for somebody else: needs full access, a
   const changes = { title: 'Doctor', time: hourAt(MONDAY_MS), isPrivate: true };
   const create = () => run(ben, actions['save-event'], { ...event, key: keyOf('a'), version: null, changes });
   await assert.rejects(create(), { code: 'NotPermitted' });
-  await anna.store.recipients.access.setDelegate(anna.mailbox.id, ben.user.guid, true);
+  await anna.store.recipients.access.setAccess(anna.mailbox.id, ben.user.guid, 'full');
   await twice(create);
   const titlesOf = async (user: typeof anna) => (await list(user)).events.map(({ title }) => title);
   assert.deepEqual([await titlesOf(anna), await titlesOf(ben)], [['Doctor'], ['Private']]);
