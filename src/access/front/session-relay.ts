@@ -209,7 +209,7 @@ export class SessionRelay {
     return { guid, finders, home, current: () => this.#finder, helloFor, lanes, clock, logger };
   }
 
-  /** A session asks for this channel when it first needs another storage group. */
+  /** A session asks for this channel when it needs another storage group, and closes it afterwards. */
   async #openForRequests({ channel: session, copy }: Opened): Promise<void> {
     const { protocol, restMark } = this.#options;
     const origin = this.#origin();

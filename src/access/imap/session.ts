@@ -206,6 +206,7 @@ export class ImapSession {
     switch (event.type) {
       case 'command':
         await this.#onCommand(event.command);
+        this.#context.remote.release();
         return this.#upload.end();
       case 'continuation':
         this.#reader.acceptLiteral(await this.#upload.announce(event.sizeBytes));

@@ -124,6 +124,15 @@ export class RemoteFolders {
     }
   }
 
+  /** Call this after a command. Most sessions only list folders once, and an open channel would cost them memory. */
+  release(): void {
+    void this.#frontEnd?.then(
+      ({ channel }) => channel.close('the command has ended'),
+      () => undefined,
+    );
+    this.#frontEnd = undefined;
+  }
+
   async #call<Q, A>(method: Method<Q, A>, request: Q): Promise<A> {
     const read: Pieces['read'] = async (offset, length) => {
       if (this.#offered === undefined) throw new Problem('MessageNotFound', 'Cannot read: the command has ended.');
