@@ -83,6 +83,13 @@ export function textOf(component: Jcal, name: string): string | undefined {
   return property && String(property[3]);
 }
 
+/** The property of each text that a user writes, and those in which some clients repeat its value. */
+export const TEXT_FIELDS = {
+  title: ['summary'],
+  location: ['location', 'geo', 'x-apple-structured-location'],
+  notes: ['description', 'x-alt-desc'],
+} as const;
+
 /** An enumerated value such as STATUS, in upper case. */
 export function keywordOf(component: Jcal, name: string): string | undefined {
   return textOf(component, name)?.trim().toUpperCase();

@@ -4,7 +4,7 @@ import { unlessTooMany } from '../budget.ts';
 import { type CalendarObject, parseCalendarObject, printCalendar } from '../calendar-object.ts';
 import { CALENDAR_HEADER, printJcal } from '../content-lines.ts';
 import { ALL_TIME } from '../filter-schema.ts';
-import { type Jcal, type JcalProperty, jcalOf, propertiesOf, propertyOf, textOf } from '../jcal.ts';
+import { type Jcal, type JcalProperty, jcalOf, propertiesOf, propertyOf, TEXT_FIELDS, textOf } from '../jcal.ts';
 import { overrideFor } from '../occurrences.ts';
 import { Series } from '../series.ts';
 import { isOwnersAlarm } from '../user-alarms.ts';
@@ -28,13 +28,6 @@ interface Selection<Scope> {
   readonly scope: Scope;
   readonly recurrenceIdMs?: number | undefined;
 }
-
-/** Each text field of the form, its property, and the properties in which other clients repeat its value. */
-const TEXTS = [
-  ['title', 'summary'],
-  ['location', 'location', 'geo', 'x-apple-structured-location'],
-  ['notes', 'description', 'x-alt-desc'],
-] as const;
 
 const textProperty = (name: string, value: string): JcalProperty => [name, {}, 'text', value];
 
@@ -88,7 +81,8 @@ function detach(object: CalendarObject, recurrenceIdMs: number): Jcal {
 
 /** An occurrence with a text of its own keeps it. */
 function setTexts(main: Jcal, events: readonly Jcal[], changes: EventChanges): void {
-  for (const [field, ...names] of TEXTS) {
+  for (const field of ['title', 'location', 'notes'] as const) {
+    const names = TEXT_FIELDS[field];
     const [value, before] = [changes[field]?.replace(/\r\n?/g, '\n'), textOf(main, names[0]) ?? ''];
     if (value === undefined) continue;
     for (const event of events.filter((each) => (textOf(each, names[0]) ?? '') === before))
@@ -142,6 +136,8 @@ function person(
 }
 
 function setAttendees(event: Jcal, { invite = [], uninvite = [] }: EventChanges, { owner }: Editor): void {
+  if (uninvite.length > 0 && standingOf(event, owner.addresses).isInvitation)
+    throw invalidEvent('only its organiser can remove people. Ask the organiser');
   const removed = new Set(uninvite.map((address) => address.toLowerCase()));
   event[1] = event[1].filter((property) => property[0] !== 'attendee' || !removed.has(addressOf(property)));
   const guests = invite.filter(({ address }) => !owner.addresses.includes(address.toLowerCase()));

@@ -101,26 +101,70 @@ test('attendee: she has left an endless series: a later answer to its earlier pa
   );
 });
 
-test("attendee: changes of what is the organiser's: are not refused, not stored and not sent", () => {
-  const series = `${NEW_YORK}|RRULE:FREQ=WEEKLY;COUNT=5|EXDATE:20270308T150000Z|ATTENDEE:mailto:cy@a.test|SEQUENCE:3`;
-  const stored = [part(series), part('RECURRENCE-ID:20270315T140000Z|DTSTART:20270316T140000Z')];
+const SERIES = `${NEW_YORK}|RRULE:FREQ=WEEKLY;COUNT=5|EXDATE:20270308T150000Z|ATTENDEE:mailto:cy@a.test|SEQUENCE:3`;
+const MOVED = part('RECURRENCE-ID:20270315T140000Z|DTSTART:20270316T140000Z');
+
+test("attendee: a client rewrites what is the organiser's: it is not refused, not stored and not sent", () => {
+  const stored = [part(`${SERIES}|DESCRIPTION:One\\n\\ntwo `), MOVED];
   const edits = [
-    ['T100000', 'T110000'],
-    ['0301T', '0308T'],
-    ['PT1H', 'PT2H'],
-    ['WEEKLY', 'DAILY'],
-    ['Plan', 'Play'],
+    ['DURATION:PT1H', 'DTEND:20270301T160000Z'],
+    ['T100000', 'T100030'],
+    ['COUNT=5', 'UNTIL=20270329;BYDAY=MO;WKST=SU'],
+    ['EXDATE:20270308T150000Z', 'EXDATE;TZID=Asia/Tokyo:20270309T000000'],
+    ['SUMMARY:Plan', 'SUMMARY;LANGUAGE=en:Plan\r\nLOCATION:'],
     ['cy@', 'eva@'],
     ['ATTENDEE:', 'ATTENDEE;PARTSTAT=DECLINED:'],
-    ['|EXDATE:20270308T150000Z', ''],
     ['SEQUENCE:3', 'SEQUENCE:4'],
-    ['ORGANIZER:mailto:anna@a.test|', ''],
+    ['ORGANIZER:mailto:anna@a.test', 'STATUS:CONFIRMED'],
   ] as const;
   for (const [from, to] of edits) {
-    const { own, reply } = put(stored, [part(`${series}|CATEGORIES:Mine`).replace(from, to)]);
+    const written = part(`${SERIES}|DESCRIPTION:One\\ntwo|CATEGORIES:Mine`);
+    assert.ok(written.includes(from), from);
+    const { own, reply } = put(stored, [written.replace(from, to)]);
     assert.deepEqual([reply, textOf(own.main, 'categories'), sequenceOf(own.master)], [undefined, 'Mine', 3], to);
     assert.equal(own.print().replace('CATEGORIES:Mine\r\n', ''), meetingOf(...stored).print(), to);
   }
+});
+
+test('attendee: she changes when it takes place: it is refused, whatever her answer', () => {
+  const edits = [
+    ['T100000', 'T110000'],
+    ['Eastern Standard Time', 'Europe/Berlin'],
+    ['0301T', '0322T'],
+    ['PT1H', 'PT2H'],
+    ['WEEKLY', 'DAILY'],
+    ['COUNT=5', 'COUNT=6'],
+    ['COUNT=5', 'COUNT=5;BYDAY=MO,WE'],
+    ['EXDATE:20270308T150000Z', 'RDATE:20270310T150000Z'],
+    ['EXDATE:20270308T150000Z', 'COLOR:red'],
+  ] as const;
+  const elsewhere = [
+    part('RECURRENCE-ID:20270315T140000Z|DTSTART:20270315T140000Z'),
+    part('RECURRENCE-ID:20270322T140000Z|DTSTART;TZID=Asia/Tokyo:20270323T000000'),
+    part('RECURRENCE-ID:20270322T140000Z|DTSTART:20270322T140000Z|DTEND:20270322T143000Z'),
+  ];
+  const stored = [part(SERIES), MOVED];
+  for (const answer of ['ACCEPTED', 'TENTATIVE', 'DECLINED'])
+    for (const [from, to] of edits)
+      assert.throws(() => put(stored, [part(SERIES, answer).replace(from, to), MOVED]), REFUSED, `${to} ${answer}`);
+  for (const override of elsewhere) assert.throws(() => put(stored, [part(SERIES), override]), REFUSED, override);
+  const twice = `${BERLIN}|RRULE:FREQ=WEEKLY;BYDAY=MO,WE`;
+  assert.throws(() => put([part(twice)], [part(twice.replace(',WE', ''))]), REFUSED);
+});
+
+test('attendee: a client respells the end, or redefines a zone: it is no move', () => {
+  const day = 'DTSTART;TZID=Europe/Berlin:20270327T120000';
+  put([part(`${day}|DURATION:P1D`)], [part(`${day}|DTEND:20270328T100000Z`)]);
+  put([part(day)], [part(`${day}|DURATION:PT1H`)]);
+  put([part('DTSTART;VALUE=DATE:20270301')], [part('DTSTART;VALUE=DATE:20270301|DTEND;VALUE=DATE:20270302')]);
+  const zone = (offset: string) =>
+    `BEGIN:VTIMEZONE|TZID:Own|BEGIN:STANDARD|DTSTART:19700101T000000|TZOFFSETFROM:${offset}|TZOFFSETTO:${offset}|END:STANDARD|END:VTIMEZONE`.replaceAll(
+      '|',
+      '\r\n',
+    );
+  const meeting = part('DTSTART;TZID=Own:20270301T160000|DURATION:PT1H');
+  const { own } = put([zone('+0100'), meeting], [zone('+0200'), meeting]);
+  assert.equal(own.print(), meetingOf(zone('+0100'), meeting).print());
 });
 
 test('attendee: an answer under another address of hers: counts for the invited one', () => {

@@ -1,7 +1,7 @@
 /**
  * Applies the changes in an attendee's PUT that she is allowed to make, and finds those that cause a reply
- * (RFC 6638 3.2.2). Other changes are ignored without an error, because clients rewrite the organiser's data on their
- * own, and stop syncing after a 403.
+ * (RFC 6638 3.2.2). Other times are refused. The rest of the organiser's data is kept without an error, because clients
+ * rewrite it on their own, and stop syncing after a 403.
  */
 import { Problem } from '../../base/problem.ts';
 import { SECOND_MS } from '../../base/units.ts';
@@ -12,10 +12,12 @@ import { ClientSeries, idsBetween } from './client-series.ts';
 import { meetingLimits as limits } from './limits.ts';
 import { MASTER, Meeting, type Message, type Parts } from './meeting.ts';
 import { SCHEDULE_STATUS } from './organiser-messages.ts';
+import { asSent, hasEditedTexts, takeOwnTexts, undoesOwnTexts } from './own-texts.ts';
 import {
   answerIn,
   answerOf,
   attendeeIn,
+  compareVersions,
   hasAccepted,
   INTERNAL,
   isCancelled,
@@ -31,7 +33,7 @@ import {
   textKey,
   UNANSWERED,
 } from './parts.ts';
-import { removeWarnings, withoutWarnings } from './warnings.ts';
+import { removeWarnings } from './warnings.ts';
 
 /** These properties, like the attendee's alarms, survive the organiser's updates. */
 export const PERSONAL = ['transp', 'categories', 'color', 'percent-complete', 'completed'];
@@ -58,6 +60,11 @@ export interface Attendee {
   /** All of the attendee's addresses. A client may answer under any of them. */
   readonly addresses: readonly string[];
   readonly nowMs: number;
+  /**
+   * `stored`: the request's condition proves that the client has read her copy. `elsewhere`: it writes under a new
+   * name, as after an answer to the mail. Without either, only the text can tell.
+   */
+  readonly source?: 'stored' | 'elsewhere' | undefined;
 }
 
 /**
@@ -73,6 +80,7 @@ export function changeAttendeeCopy(before: Meeting, written: Meeting, attendee: 
   const isForced = parameterOf(after.organiserLine, 'schedule-force-send')?.toUpperCase() === 'REPLY';
   const givenIds = new Map(after.parts.keys().map((id) => [series.storedId(id), id]));
   const { removed, leftMs } = removedOccurrences(before, after, series);
+  const isFromMail = answersMail(before, after, series, attendee);
   for (const id of new Set([...before.parts.keys(), ...givenIds.keys(), ...removed])) {
     const [earlier, givenId = id] = [before.at(id), givenIds.get(id)];
     if (earlier === undefined) continue;
@@ -80,13 +88,11 @@ export function changeAttendeeCopy(before: Meeting, written: Meeting, attendee: 
     const isGone = given === undefined && removed.has(id);
     const usual = given || isGone || !after.master ? undefined : plainPart(before, id, parts.get(MASTER), self);
     const part = given
-      ? withHerChanges(earlier, given, attendee)
+      ? editedPart(series, { givenId, given, earlier }, attendee, isFromMail)
       : isGone
         ? declined(earlier, self)
         : (usual ?? earlier);
     const isAnswer = answerIn(part, self) !== answerIn(earlier, self);
-    if (given && isAnswer && answerIn(part, self) !== 'DECLINED' && !series.hasSameStart(givenId, given, earlier))
-      throw forbidden('Cannot reply to the meeting: you have changed its time. Undo that change, and reply again.');
     if (!isGone && !usual) parts.set(id, part);
     // A new override that merely repeats the series' new answer is reported too, which does no harm.
     if (isForced || isAnswer) answered.add(part);
@@ -102,6 +108,41 @@ export function changeAttendeeCopy(before: Meeting, written: Meeting, attendee: 
   // The organiser would apply the series' answer to the overrides that the reply leaves out.
   if (answered.has(master as Jcal)) for (const part of parts.values()) answered.add(part);
   return { parts, answered: [...answered] };
+}
+
+/** Whether the client has put her answer into a mail's text, which lacks her edits and may be outdated or masked. */
+function answersMail(before: Meeting, after: Meeting, series: ClientSeries, attendee: Attendee): boolean {
+  const { self, source } = attendee;
+  if (source === 'stored') return false;
+  return after.parts.entries().some(([givenId, given]) => {
+    const earlier = before.at(series.storedId(givenId));
+    if (!earlier || answerIn(withHerChanges(earlier, given, attendee), self) === answerIn(earlier, self)) return false;
+    return source === 'elsewhere' || compareVersions(given, earlier) < 0 || undoesOwnTexts(earlier, given);
+  });
+}
+
+/** The stored part with what her client has written. Throws the Problem of a change that cannot be kept. */
+function editedPart(
+  series: ClientSeries,
+  { givenId, given, earlier }: { readonly givenId: number; readonly given: Jcal; readonly earlier: Jcal },
+  attendee: Attendee,
+  isFromMail: boolean,
+): Jcal {
+  const { self, source } = attendee;
+  const part = withHerChanges(earlier, given, attendee);
+  // Android's cancelled occurrence may have nothing but its original time.
+  if (given[0] === 'vevent' && isCancelled(given) && !isCancelled(earlier)) return part;
+  const isAcceptance = ![answerIn(earlier, self), 'DECLINED'].includes(answerIn(part, self));
+  const isMoved = isFromMail
+    ? isAcceptance && !series.hasSameStart(givenId, given, earlier)
+    : !series.hasSameTimes(givenId, given, earlier);
+  if (isMoved && (givenId === MASTER || !isCancelled(given)))
+    throw forbidden("Cannot change the meeting's time: you are an attendee. Undo that, and ask the organiser.");
+  if (isFromMail) return part;
+  if (source !== 'stored' && compareVersions(given, earlier) < 0 && hasEditedTexts(earlier, given))
+    throw forbidden('Cannot change the meeting: the organiser has sent a newer version. Load that, and try again.');
+  takeOwnTexts(part, given);
+  return part;
 }
 
 /**
@@ -124,7 +165,7 @@ function removedOccurrences(before: Meeting, after: Meeting, series: ClientSerie
 function plainPart(before: Meeting, id: number, master: Jcal | undefined, self: string): Jcal | undefined {
   const [override, plain] = [before.parts.get(id), before.inSeries(id)];
   if (!override || !plain || before.timeKey(override) !== before.timeKey(plain)) return undefined;
-  if (textKey(withoutWarnings(override), DESCRIBING) !== textKey(withoutWarnings(plain), DESCRIBING)) return undefined;
+  if (textKey(asSent(override), DESCRIBING) !== textKey(asSent(plain), DESCRIBING)) return undefined;
   const part = pick(override, () => true);
   setAnswer(part, self, answerIn(master, self));
   return part;
@@ -230,7 +271,7 @@ export function replyMessages(
   for (const part of stored.values()) setParameter(propertyOf(part, 'organizer'), 'schedule-status', status);
   const parts = open.map((part) =>
     publicPart(
-      outlineOf(withoutWarnings(propertyOf(part, LEFT) ? declined(part, self) : part), self, [
+      outlineOf(asSent(propertyOf(part, LEFT) ? declined(part, self) : part), self, [
         'summary',
         'location',
         'percent-complete',

@@ -7,6 +7,7 @@ import { type Jcal, type JcalProperty, parameterOf, propertyOf } from '../jcal.t
 import { exclude, LEFT, REMOVED, removedIn } from './attendee-copy.ts';
 import { MASTER, Meeting, type Parts } from './meeting.ts';
 import { ASKED, scheduledSequenceOf } from './organiser-copy.ts';
+import { hasOwnTexts, restoreSentTexts } from './own-texts.ts';
 import {
   addressOf,
   answerIn,
@@ -90,10 +91,10 @@ function followSeries(hers: Meeting, state: Meeting, follower: Follower): Meetin
     takeAnswersOf(wanted, held, { ...follower, takesAnswers: follower.takesAnswers && !hasLeft });
     return hers;
   }
-  const master = withScheduleOf(wanted, held ?? hers.main, !isSameTime || isShorter, follower.self);
+  const master = withScheduleOf(wanted, held ?? modelOf(hers), !isSameTime || isShorter, follower.self);
   takeAnswersOf(wanted, master, follower);
   const overrides = [...hers.parts].filter(
-    ([id]) => id !== MASTER && (state.parts.has(id) || (isSameTime && state.at(id))),
+    ([id, part]) => id !== MASTER && (state.parts.has(id) || ((isSameTime || hasOwnTexts(part, held)) && state.at(id))),
   );
   return printed(hers, state, [master, ...overrides.map(([, part]) => part)]);
 }
@@ -134,9 +135,17 @@ function followOccurrence(
   }
   const isSameTime = held !== undefined && hers.timeKey(held) === state.timeKey(wanted);
   const isCurrent = isSameTime && !isCancelled(held);
-  const part = isCurrent ? held : withScheduleOf(wanted, held ?? hers.main, !isSameTime, follower.self);
+  const part = isCurrent ? held : withScheduleOf(wanted, held ?? modelOf(hers), !isSameTime, follower.self);
   takeAnswersOf(wanted, part, follower);
   return part;
+}
+
+/** What a part that she lacks is made from. Her own texts for one occurrence do not spread to others. */
+function modelOf({ master, main }: Meeting): Jcal {
+  if (master !== undefined) return master;
+  const model: Jcal = [main[0], main[1], main[2]];
+  restoreSentTexts(model);
+  return model;
 }
 
 /** The DTSTAMP is kept, so that the organiser's mail about this change still updates the text. */

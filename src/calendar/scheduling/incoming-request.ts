@@ -7,6 +7,7 @@ import { type Jcal, type JcalProperty, keywordOf, propertyOf } from '../jcal.ts'
 import { PERSONAL } from './attendee-copy.ts';
 import { MASTER, type Meeting, type Parts } from './meeting.ts';
 import { isAskedAgain } from './organiser-copy.ts';
+import { hasOwnTexts, keepOwnTexts } from './own-texts.ts';
 import {
   answerIn,
   attendeeIn,
@@ -49,6 +50,7 @@ export function applyRequest(stored: Meeting | undefined, message: Meeting, self
   const take = (id: number, given: Jcal): void => {
     const earlier = stored?.at(id);
     const part = herCopyOf(given, earlier, self);
+    keepOwnTexts(part, [earlier, stored?.master]);
     setAnswer(part, self, stored ? answerAfter(stored, message, { id, given, earlier }, self, storedSelf) : UNANSWERED);
     parts.set(id, part);
     taken.add(id);
@@ -58,8 +60,12 @@ export function applyRequest(stored: Meeting | undefined, message: Meeting, self
     if (parts.has(id) || stored === undefined) continue;
     if (message.parts.has(id) || stampOf(earlier) > stampOf(message.master)) parts.set(id, earlier);
     else {
-      const part = isPersonal(earlier, stored.master, storedSelf) ? message.at(id) : undefined;
-      if (part !== undefined && !message.reschedules(part, stored, earlier)) take(id, part);
+      const [isHers, hasTexts] = [isPersonal(earlier, stored.master, storedSelf), hasOwnTexts(earlier, stored.master)];
+      const part = isHers || hasTexts ? message.at(id) : undefined;
+      if (part === undefined) continue;
+      const isStillHers = isHers && !message.reschedules(part, stored, earlier);
+      if (isStillHers || hasTexts) take(id, part);
+      if (!isStillHers && hasTexts) setAnswer(parts.get(id) as Jcal, self, answerIn(parts.get(MASTER), self));
     }
   }
   return { parts, taken };

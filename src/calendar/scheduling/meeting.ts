@@ -83,8 +83,17 @@ export class Meeting {
     return this.organiserLine && addressOf(this.organiserLine);
   }
 
+  get #organisers(): Set<string> {
+    return new Set(this.parts.values().flatMap((part) => propertiesOf(part, 'organizer').map(addressOf)));
+  }
+
   get hasSeveralOrganisers(): boolean {
-    return new Set(this.parts.values().flatMap((part) => propertiesOf(part, 'organizer').map(addressOf))).size > 1;
+    return this.#organisers.size > 1;
+  }
+
+  /** Many clients also list the organiser as an attendee. */
+  get hasGuests(): boolean {
+    return !new Set(this.attendees).isSubsetOf(this.#organisers);
   }
 
   get attendees(): string[] {

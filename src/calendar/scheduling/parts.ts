@@ -168,14 +168,17 @@ export function outlineOf(part: Jcal, attendee: string, more: readonly string[])
   return pick(withOnly(part, attendee), ([name]) => names.includes(name));
 }
 
+export function tidyText(text: string): string {
+  return text.replace(/\s+/g, ' ').trim();
+}
+
 /** The values of these properties, without what clients change when they rewrite an object. */
 export function textKey(part: Jcal, names: readonly string[]): string {
-  const tidy = (property: JcalProperty): string => String(property[3]).replace(/\s+/g, ' ').trim();
   const isDefault = (name: string, value: string): boolean =>
     value === '' || ['status CONFIRMED', 'class PUBLIC', 'priority 0'].includes(`${name} ${value}`);
   const valuesOf = (name: string): string[] =>
     (name === 'attendee' ? listedIn(part).map(({ property }) => property) : propertiesOf(part, name))
-      .map(tidy)
+      .map((property) => tidyText(String(property[3])))
       .filter((value) => !isDefault(name, value));
   return JSON.stringify(names.map((name) => valuesOf(name).sort()));
 }

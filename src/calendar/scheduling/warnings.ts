@@ -34,6 +34,13 @@ export function removeWarnings(part: Jcal): void {
   }
 }
 
+/** Call it when the attendee has replaced the text `before`. What she has left of its warning is now her own text. */
+export function forgetLostWarning(part: Jcal, name: string, before: string): void {
+  const [, note = ''] = Object.entries(ADDED).find(([each]) => each === name) ?? [];
+  const warning = before.slice(0, Number(textOf(part, note) ?? 0));
+  if (!textOf(part, name)?.startsWith(warning)) part[1] = part[1].filter(([each]) => each !== note);
+}
+
 /** A copy, without alarms. */
 export function withoutWarnings(part: Jcal): Jcal {
   const copy = pick(part, () => true);

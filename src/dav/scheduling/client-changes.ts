@@ -2,10 +2,16 @@
 import { Problem } from '../../base/problem.ts';
 import type { CalendarObject } from '../../calendar/calendar-object.ts';
 import { type Jcal, refusal } from '../../calendar/jcal.ts';
-import { answerParts, changeAttendeeCopy, replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
+import {
+  type Attendee,
+  answerParts,
+  changeAttendeeCopy,
+  replyMessages,
+} from '../../calendar/scheduling/attendee-copy.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
 import { completeOrganiserCopy, keepServerScheduling } from '../../calendar/scheduling/organiser-copy.ts';
 import { organiserMessages, recipientsOf } from '../../calendar/scheduling/organiser-messages.ts';
+import { keepAllOwnTexts } from '../../calendar/scheduling/own-texts.ts';
 import {
   answerIn,
   hasAccepted,
@@ -47,6 +53,7 @@ export interface Write {
   readonly key: string;
   /** The request's If-Match has the stored ETag, so the client has seen every attendee's answer. */
   readonly isCurrent?: boolean;
+  readonly source?: Attendee['source'];
 }
 
 interface Versions {
@@ -130,7 +137,11 @@ async function planMeeting(
   text: string,
 ): Promise<PlannedObject | undefined> {
   const { context } = write;
-  if (after.hasSeveralOrganisers) throw refusal('it has several organisers', 'same-organizer-in-all-components');
+  if (after.hasSeveralOrganisers) {
+    // Clients name whoever changes an occurrence in a shared calendar. RFC 6638 applies only if somebody is invited.
+    if (!after.hasGuests && !stored?.meeting.hasGuests) return undefined;
+    throw refusal('it has several organisers', 'same-organizer-in-all-components');
+  }
   const role = stored?.role ?? roleIn(context, after, new MeetingMemory());
   if (role === undefined) return undefined;
   await checkUnique(write, after, stored !== undefined);
@@ -144,7 +155,9 @@ async function planMeeting(
   // If a mail program stores an update that the server has not applied, it is treated like a new invitation.
   const isOffered = !role.isOrganiser && (await takeStoredOffer(context, after, stored, memory));
   if (after.parts.values().some((part) => hasAccepted(part, role.self))) memory.followCandidate();
-  const versions = { before: isOffered ? undefined : stored?.meeting, after, text, memory };
+  const isCompleted = isOffered && stored !== undefined && keepAllOwnTexts(after, stored.meeting);
+  const before = isOffered ? undefined : stored?.meeting;
+  const versions = { before, after, text: isCompleted ? after.print() : text, memory };
   const planned = role.isOrganiser
     ? await asOrganiser(write, versions, Math.max(0, ...(ended?.meeting.parts.values().map(sequenceOf) ?? [])))
     : await asAttendee(write, versions);
@@ -197,7 +210,7 @@ export async function asOrganiser(write: Write, { before, after, text, memory }:
 }
 
 async function asAttendee(write: Write, { before, after, text, memory }: Versions) {
-  const { context } = write;
+  const { context, source } = write;
   const self = memory.self ?? '';
   // A client that does the scheduling itself also applies the organiser's updates.
   if (
@@ -209,7 +222,7 @@ async function asAttendee(write: Write, { before, after, text, memory }: Version
   const given = snapshotOf(after.parts.values());
   const isOld = before === undefined && after.isOver(context.served.clock.wallMs());
   const answered = [...after.parts.values()].filter((part) => !isOld && answerIn(part, self) !== UNANSWERED);
-  const attendee = { self, addresses: ownAddresses(context), nowMs: context.served.clock.wallMs() };
+  const attendee = { self, addresses: ownAddresses(context), nowMs: context.served.clock.wallMs(), source };
   const change = before ? changeAttendeeCopy(before, after, attendee) : { parts: after.parts, answered };
   if (context.owner.type === 'room') makeOpaque(change.parts.values());
   const mails = await mailsOf(

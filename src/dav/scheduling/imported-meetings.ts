@@ -7,6 +7,7 @@ import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { parameterOf } from '../../calendar/jcal.ts';
 import * as imported from '../../calendar/scheduling/imported-copy.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
+import { keepAllOwnTexts } from '../../calendar/scheduling/own-texts.ts';
 import { parsePacked } from '../../calendar/scheduling/packed-attendees.ts';
 import {
   addressOf,
@@ -264,6 +265,7 @@ function asAttendee(context: MailboxContext, arrival: Arrival, memory: MeetingMe
   const earlier = (stored ?? ended)?.meeting;
   const parts = earlier && imported.withLaterOccurrences(file, earlier, stored === undefined);
   const meeting = earlier && parts ? Meeting.parse(file.print(parts.values(), [earlier])) : file;
+  if (stored) keepAllOwnTexts(meeting, stored.meeting);
   Object.assign(memory, { self: role.self, isUntouched: false, isAsImported: true });
   if (isOver(context, meeting)) return meeting;
   const held = isRoom ? heldParts(meeting, role.self) : [];

@@ -8,6 +8,7 @@
  */
 import type { Jcal } from '../../calendar/jcal.ts';
 import { MASTER, Meeting } from '../../calendar/scheduling/meeting.ts';
+import { asSent } from '../../calendar/scheduling/own-texts.ts';
 import {
   compareVersions,
   hasAccepted,
@@ -17,7 +18,6 @@ import {
   textKey,
 } from '../../calendar/scheduling/parts.ts';
 import { isGuid, type Sender, VERIFIED } from '../../calendar/scheduling/trust.ts';
-import { withoutWarnings } from '../../calendar/scheduling/warnings.ts';
 import { OFFERED_MEETINGS } from '../../mail/collection-names.ts';
 import { isInSite } from '../../mail/transit/site.ts';
 import type { CollectionIndex } from '../../store/collections/collection-index.ts';
@@ -206,7 +206,7 @@ function contentOf(meeting: Meeting, part: Jcal): string {
 }
 
 function appearanceOf(meeting: Meeting, part: Jcal): string {
-  return `${meeting.timeKey(part)} ${isCancelled(part)} ${textKey(withoutWarnings(part), ['summary', 'location'])}`;
+  return `${meeting.timeKey(part)} ${isCancelled(part)} ${textKey(asSent(part), ['summary', 'location'])}`;
 }
 
 /** A cancellation need not raise the version. */

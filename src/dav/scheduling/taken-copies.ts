@@ -62,8 +62,8 @@ export async function takeOver(
   const whole = completed(seen, new Meeting(object));
   const text = textToStore(collection, whole, taken.index.text(taken.entry));
   checkedCalendarObject(collection, object, text);
-  const source = { ...write, collection: context.open(taken.collection, 'write') };
-  const planned = await planPut(source, taken, parsePacked(text), text);
+  const change = { ...write, collection: context.open(taken.collection, 'write'), source: 'elsewhere' } as const;
+  const planned = await planPut(change, taken, parsePacked(text), text);
   const removal = { name: taken.entry.name, previous: taken.entry, next: undefined };
   const isHere = taken.index.folderId === index.folderId;
   const movedFrom = !isHere && { movedFrom: placeKey(taken.collection, removal.name) };

@@ -40,7 +40,9 @@ export const writeHandlers = {
       const stored = previous ? index.text(previous) : await sourceOfAlarms(context, request);
       const text = textToStore(collection, request.text, stored);
       const object = isScheduled(collection) ? parsePacked(text) : undefined;
-      const write = { context, collection, key, isCurrent: request.ifMatch?.includes(previous?.etag ?? '') === true };
+      const isCurrent = request.ifMatch?.includes(previous?.etag ?? '') === true;
+      const source = isCurrent || request.ifScheduleTagMatch !== undefined ? 'stored' : undefined;
+      const write = { context, collection, key, isCurrent, source } as const;
       const taken = object && !previous ? await copyTakenBy(write, object, request.mayMove === true) : undefined;
       if (object && taken) {
         await takeOver(write, { index, name }, taken, object);

@@ -99,7 +99,7 @@ function TaskForm({ task, first, close }: { task: Task | undefined; first: Colle
           {...field('title')}
         />
       )}
-      {!base.task?.repeats && <TextField label={t.due} type="date" {...field('dueDay')} />}
+      {!base.task?.repeats && !task?.isAssigned && <TextField label={t.due} type="date" {...field('dueDay')} />}
       <TextField
         label={events.reminder}
         type="datetime-local"

@@ -119,7 +119,7 @@ function TaskRow({ task, hasList }: { task: Task; hasList: boolean }) {
           type="checkbox"
           aria-label={t.markDone(title)}
           checked={isDone}
-          disabled={!isWritable}
+          disabled={!isWritable || (task.isAssigned && task.repeats)}
           onInput={toggle}
         />
       </label>

@@ -131,6 +131,26 @@ test('event actions: a meeting names the user with a tagged address: it is an in
   assert.partialDeepStrictEqual((await list()).events, [{ isInvitation: true, state: 'unanswered' }]);
 });
 
+test("event actions: an attendee's changes of a meeting or a task: each is kept or refused", async (t) => {
+  const { world, anna, run, calendar, put, list, save } = await start(t);
+  const { address } = anna.user;
+  const parties = ['ORGANIZER:mailto:far@else.test', `ATTENDEE:mailto:${address}`, 'ATTENDEE:mailto:cy@else.test'];
+  await put('new.ics', ...parties);
+  const version = (await list()).events[0]?.version ?? '';
+  const refused = { code: 'allowed-attendee-scheduling-object-change' };
+  await assert.rejects(save('a', version, { changes: { time: hourAt(MONDAY_MS + HOUR_MS) } }), refused);
+  await assert.rejects(save('b', version, { changes: { uninvite: ['cy@else.test'] } }), /only its organiser/);
+  await save('c', version, { changes: { title: 'Mine' } });
+  assert.equal((await list()).events[0]?.title, 'Mine');
+  const text = eventText('task', ...parties, 'DTSTART:20270104T090000Z', 'DUE:20270105T090000Z');
+  await world.client.call('put', { ...targetOf(anna), name: 'task', text: text.replaceAll('VEVENT', 'VTODO') });
+  const read = async () => (await run(anna, actions.tasks, calendar)).tasks[0];
+  const task = { ...calendar, name: 'task', version: (await read())?.version, key: keyOf('d') };
+  await assert.rejects(run(anna, actions['save-task'], { ...task, changes: { dueDay: '2027-01-06' } }), refused);
+  await run(anna, actions['save-task'], { ...task, changes: { notes: 'Mine', isDone: true } });
+  assert.partialDeepStrictEqual(await read(), { isAssigned: true, notes: 'Mine', isDone: true, dueDay: '2027-01-05' });
+});
+
 test('event actions: this and following, stopped after each write and repeated: leaves two series', async (t) => {
   for (const writes of [1, 2, 3]) {
     const { world, anna, run, event, list, save } = await start(t);
