@@ -3,7 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findPlanted, plantedFaults, SEARCHED_SEEDS } from '../life-cycle/meetings/planted-faults.ts';
 import { printFailure, runSeed, shrink } from '../life-cycle/meetings/sequence.ts';
-import { FIRST_SEED_WITH_ASSISTANTS, FIRST_SEED_WITH_IMPORTS } from '../life-cycle/meetings/steps.ts';
+import {
+  FIRST_SEED_WITH_ASSISTANTS,
+  FIRST_SEED_WITH_EDITS,
+  FIRST_SEED_WITH_IMPORTS,
+} from '../life-cycle/meetings/steps.ts';
 
 /** Each has found a fault of the product. */
 const FAILED_SEEDS = [7_000_462, 7_000_757, 7_100_422, 7_100_504, 7_100_574, 7_100_716, 7_300_188, 90_001_006];
@@ -11,7 +15,7 @@ const FAILED_SEEDS = [7_000_462, 7_000_757, 7_100_422, 7_100_504, 7_100_574, 7_1
 test('meetings: generated sequences: every party agrees with the organiser, and no room has an overlap', async () => {
   const after = (seed: number, length: number) => Array.from({ length }, (_, at) => seed + at + 1);
   const seeds = [after(0, 16), after(FIRST_SEED_WITH_IMPORTS, 8), after(FIRST_SEED_WITH_ASSISTANTS, 6), FAILED_SEEDS];
-  for (const seed of seeds.flat()) {
+  for (const seed of [...seeds.flat(), ...after(FIRST_SEED_WITH_EDITS, 8)]) {
     const failure = await runSeed(seed);
     if (failure !== undefined) assert.fail(printFailure(seed, await shrink(failure)));
   }

@@ -1,23 +1,32 @@
 /** Performs the steps of the meeting model on the product. */
 import { isProblem } from '../../../src/base/problem.ts';
+import { HOUR_MS } from '../../../src/base/units.ts';
 import { putFromClient } from '../../../src/dav/front/editor-meetings.ts';
 import { eventText } from '../../../src/dav/testing/dav-world.ts';
 import { STORAGE_GROUPS } from '../world/names.ts';
-import { type EventText, linesOf, type Part, setLines, stamp, textOf, timeAt } from './calendar-text.ts';
+import { Disagreement } from './agreement.ts';
+import { EventText, idOf, linesOf, type Part, setLines, stamp, textOf, timeAt } from './calendar-text.ts';
 import { migrationActions } from './migration.ts';
-import type { Stage } from './stage.ts';
+import { forgetUncertainTexts, shownText } from './own-edits.ts';
+import type { OwnText, Stage } from './stage.ts';
 import { type Kind, PEOPLE, ROOMS, type Step } from './steps.ts';
 
 type Action = (stage: Stage, step: Step) => Promise<unknown>;
 
 /** What a user may be told when a race has overtaken her request. */
-const REFUSALS = ['RoomBooked', 'InvitationInvalid', 'MailboxFull'];
+const REFUSALS = ['RoomBooked', 'InvitationInvalid', 'MailboxFull', 'PreconditionFailed'];
+const NOT_FOR_ATTENDEES = 'allowed-attendee-scheduling-object-change';
+/** These steps change no answer. */
+const WORDING: readonly Kind[] = ['retitle', 'relocate', 'annotate', 'moveCopy'];
 
 export async function perform(stage: Stage, step: Step): Promise<void> {
   stage.hasMailFaults ||= step.kind in obstacles;
+  forgetUncertainTexts(stage, step);
   try {
     await actions[step.kind](stage, step);
   } catch (error) {
+    if (isProblem(error, NOT_FOR_ATTENDEES) && step.kind === 'moveCopy') return;
+    if (isProblem(error, NOT_FOR_ATTENDEES)) throw new Disagreement('edit', `a valid change gets: ${error.message}`);
     if (!isProblem(error) || !REFUSALS.includes(error.code)) throw error;
     stage.transcript.push(`  refused: ${error.message}`);
   }
@@ -25,7 +34,7 @@ export async function perform(stage: Stage, step: Step): Promise<void> {
 
 const attendeeLines = (addresses: readonly string[]): string[] => addresses.map((each) => `:mailto:${each}`);
 
-/** `edit` returns what it has done, or undefined if it cannot. */
+/** `edit` returns what it has done, or undefined if it cannot. The action resolves with true if that was stored. */
 function editing(
   asOrganiser: boolean,
   edit: (text: EventText, master: Part, step: Step) => string | undefined,
@@ -33,17 +42,20 @@ function editing(
   return async (stage, step) => {
     const known = stage.meetings.get(step.uid);
     const who = asOrganiser ? known?.organiser : step.who;
-    if (!who || (!asOrganiser && who === known?.organiser)) return;
+    if (!who || (!asOrganiser && who === known?.organiser)) return false;
     const event = (await stage.eventsOf(who)).get(step.uid);
     const done = event?.text.master && edit(event.text, event.text.master, step);
-    if (!known || !event || !done) return;
-    stage.transcript.push(`${who}: ${step.uid} ${done}`);
-    if (step.kind !== 'retitle') known.answers.clear();
+    if (!known || !event || !done) return false;
+    if (!asOrganiser || step.kind === 'move') event.text.zone = step.zone;
+    stage.transcript.push(`${who}: ${step.uid} ${done}, in ${event.text.zone ?? 'UTC'}`);
+    if (!WORDING.includes(step.kind)) known.answers.clear();
     await stage.call('put', {
       ...(await stage.acting(event.target, step)),
       name: event.name,
       text: event.text.print(),
+      ...(!asOrganiser && { ifMatch: [event.etag] }),
     });
+    return true;
   };
 }
 
@@ -61,6 +73,15 @@ function toggleExclusion(text: EventText, master: Part, day: number, mayReturn: 
   return `${after.includes(id) ? 'loses' : 'regains'} day ${day}`;
 }
 
+function rewording(field: string, word: string): Action {
+  return (stage, step) =>
+    editing(true, ({ parts }) => {
+      stage.serial += 1;
+      for (const part of parts) setLines(part, field, [`:${word} ${stage.serial}`]);
+      return `gets ${word} ${stage.serial}`;
+    })(stage, step);
+}
+
 const organiserActions = {
   async invite(stage, step) {
     const { uid, who, parties, hour, day, isOn } = step;
@@ -70,6 +91,7 @@ const organiserActions = {
     const attendees = parties.filter((each) => each !== organiser);
     const rule = isOn ? [`RRULE:FREQ=DAILY;COUNT=${day + 2}`] : [];
     stage.transcript.push(`${organiser}: ${uid} is at hour ${hour} ${rule.join()} with ${attendees.join(' ')}`);
+    if (step.zone) stage.transcript.push(`  in ${step.zone}`);
     const before = stage.meetings.get(uid);
     const { mayLack = new Set<string>(), mayBeLost = false } = before ?? {};
     stage.meetings.set(uid, {
@@ -84,7 +106,8 @@ const organiserActions = {
     const target = await stage.acting(stage.target(organiser), step);
     const named = step.assistant?.namesHerself ? target.user.address : organiser;
     const people = [`ORGANIZER:mailto:${named}`, ...attendeeLines(attendees).map((each) => `ATTENDEE${each}`)];
-    const request = { ...target, name: `${uid}.ics`, text: eventText(uid, ...lines, ...people) };
+    const text = Object.assign(new EventText(eventText(uid, ...lines, ...people)), { zone: step.zone }).print();
+    const request = { ...target, name: `${uid}.ics`, text };
     await putFromClient(stage, request, stage.world.clock.wallMs());
   },
   move: editing(true, (text, master, { hour }) => {
@@ -101,12 +124,8 @@ const organiserActions = {
     text.dropOverrides((id) => !text.series.includes(id));
     return `has ${day + 2} days, and no exclusions`;
   }),
-  retitle: async (stage, step) =>
-    editing(true, ({ parts }) => {
-      stage.serial += 1;
-      for (const part of parts) setLines(part, 'SUMMARY', [`:title ${stage.serial}`]);
-      return `gets title ${stage.serial}`;
-    })(stage, step),
+  retitle: rewording('SUMMARY', 'title'),
+  relocate: rewording('LOCATION', 'place'),
   moveOccurrence: editing(true, (text, _master, { day, hour }) => {
     const part = text.override(text.series[day]);
     if (part) setLines(part, 'DTSTART', [`:${stamp(timeAt(day, hour))}`]);
@@ -169,7 +188,51 @@ async function respond(stage: Stage, step: Step, isForOne: boolean): Promise<voi
   if (isSeries && stage.isQuiet && stage.find(known.organiser) && PEOPLE.includes(who)) known.answers.set(who, answer);
 }
 
+/** Writes an attendee's own text into the whole series, or into one occurrence. */
+async function annotate(stage: Stage, step: Step): Promise<void> {
+  const { who, uid, hour, day, isOn } = step;
+  const [field = '', value] = [['SUMMARY', 'LOCATION', 'DESCRIPTION'][hour], `own ${++stage.serial}`];
+  const truth = (await stage.eventsOf(stage.meetings.get(uid)?.organiser ?? '')).get(uid)?.text;
+  const isEarlier = (own: OwnText): boolean => own.who === who && own.uid === uid && own.field === field;
+  const written = new Map<number | undefined, OwnText | undefined>();
+  const isStored = await editing(false, (text) => {
+    const occurrence = isOn ? undefined : text.override(text.series[day]);
+    for (const part of occurrence ? [occurrence] : text.parts) {
+      const [id, shown] = [idOf(part), textOf(part, field) ?? ''];
+      const earlier = stage.ownTexts.find((own) => isEarlier(own) && own.value === shown && own.id === id);
+      const [replaced, organisers] = [earlier?.replaced ?? shown, shownText(truth, { id, field })];
+      // Mail that is under way may end the occurrence, and a text that the model has forgotten hides the organiser's.
+      const isCertain = (id === undefined || stage.isQuiet) && !replaced.startsWith('own');
+      written.set(id, isCertain ? { who, uid, id, field, value, replaced, organisers } : undefined);
+      setLines(part, field, [`:${value}`]);
+    }
+    return `${occurrence ? `day ${day} ` : ''}gets the ${field} ${value}`;
+  })(stage, step);
+  if (!isStored) return;
+  const others = stage.ownTexts.filter((own) => !isEarlier(own) || !written.has(own.id));
+  stage.ownTexts = [...others, ...written.values().filter((own) => own !== undefined)];
+}
+
+const moveCopy = editing(false, (text, master, { day, hour, isOn }) => {
+  const part = (isOn ? undefined : text.override(text.series[day])) ?? master;
+  const start = text.occurrences().find(({ id }) => id === idOf(part))?.startMs ?? text.startMs;
+  if (textOf(part, 'STATUS') === 'CANCELLED') return undefined;
+  setLines(part, 'DTSTART', [`:${stamp(start + (hour + 1) * HOUR_MS)}`]);
+  return `${part === master ? '' : `day ${day} `}is to begin ${hour + 1} h later`;
+});
+
 const attendeeActions = {
+  annotate,
+  async moveCopy(stage, step) {
+    if (await moveCopy(stage, step)) throw new Disagreement('edit', `the move by ${step.who} is confirmed`);
+  },
+  leave: editing(false, (text, master, { day }) => {
+    const kept = text.series.slice(0, day + 1);
+    if (kept.length === text.series.length || kept.every((id) => text.exclusions.includes(id))) return undefined;
+    setLines(master, 'RRULE', [`:FREQ=DAILY;COUNT=${kept.length}`]);
+    text.dropOverrides((id) => !kept.includes(id));
+    return `ends for her after day ${day}`;
+  }),
   answer: (stage, step) => respond(stage, step, false),
   answerOccurrence: (stage, step) => respond(stage, step, true),
   deleteOccurrence: editing(false, (text, master, { day }) => toggleExclusion(text, master, day, false)),

@@ -4,7 +4,7 @@ import { type EventText, type Occurrence, stamp } from './calendar-text.ts';
 import type { Known, Stage } from './stage.ts';
 import { PEOPLE, ROOMS, TEAM } from './steps.ts';
 
-export type Rule = 'agreement' | 'overlap' | 'answer' | 'status' | 'policy' | 'import';
+export type Rule = 'agreement' | 'overlap' | 'answer' | 'status' | 'policy' | 'import' | 'edit';
 
 export class Disagreement extends Error {
   readonly rule: Rule;
@@ -15,7 +15,7 @@ export class Disagreement extends Error {
   }
 }
 
-type Calendars = ReadonlyMap<string, ReadonlyMap<string, { readonly text: EventText }>>;
+export type Calendars = ReadonlyMap<string, ReadonlyMap<string, { readonly text: EventText }>>;
 
 export async function readCalendars(stage: Stage): Promise<Calendars> {
   const calendars = new Map<string, Awaited<ReturnType<Stage['eventsOf']>>>();

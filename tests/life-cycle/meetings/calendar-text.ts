@@ -1,7 +1,17 @@
-/** Writes and reads the model's meetings without the product's calendar code. All times are in UTC. */
+/** Writes and reads the model's meetings without the product's calendar code. Between the two, all times are in UTC. */
 import { DAY_MS, HOUR_MS } from '../../../src/base/units.ts';
 
 const FIRST_MS = Date.UTC(2027, 0, 4, 9);
+
+/** Their offsets in January, in hours. In each, some of the meetings are on another day than in UTC. */
+const OFFSETS: Readonly<Record<string, number>> = {
+  'Pacific/Auckland': 13,
+  'Pacific/Kiritimati': 14,
+  'Pacific/Pago_Pago': -11,
+  'Pacific/Chatham': 13.75,
+};
+export const ZONES = Object.keys(OFFSETS);
+const TIME_LINE = /^(DTSTART|DTEND|RECURRENCE-ID|EXDATE)(?:;TZID=([^:]*))?:(.*)/;
 
 export interface Part {
   lines: string[];
@@ -22,6 +32,15 @@ export const timeAt = (day: number, hour: number): number => FIRST_MS + day * DA
 const msOf = (text: string): number => Date.parse(text.replace(/(....)(..)(..)T(..)(..)/, '$1-$2-$3T$4:$5:'));
 const nameOf = (line: string): string => /^[\w-]+/.exec(line)?.[0] ?? '';
 
+/** Writes the times of a line in `zone`, or else in UTC. */
+function inZone(line: string, zone?: string): string {
+  const [, name, from = '', values = ''] = TIME_LINE.exec(line) ?? [];
+  if (name === undefined) return line;
+  const shiftMs = ((OFFSETS[zone ?? ''] ?? 0) - (OFFSETS[from] ?? 0)) * HOUR_MS;
+  const times = values.split(',').map((value) => stamp(msOf(value.replace(/Z?$/, 'Z')) + shiftMs));
+  return zone ? `${name};TZID=${zone}:${times.join().replaceAll('Z', '')}` : `${name}:${times.join()}`;
+}
+
 export function linesOf({ lines }: Part, name: string): string[] {
   return lines.filter((line) => nameOf(line) === name);
 }
@@ -34,12 +53,21 @@ export function setLines(part: Part, name: string, values: readonly string[]): v
   part.lines = [...part.lines.filter((line) => nameOf(line) !== name), ...values.map((value) => name + value)];
 }
 
+/** Undefined for the series. */
+export function idOf(part: Part): number | undefined {
+  const text = textOf(part, 'RECURRENCE-ID');
+  return text === undefined ? undefined : msOf(text);
+}
+
 export class EventText {
   parts: Part[];
+  /** In which it is printed. Undefined: UTC. */
+  zone: string | undefined;
 
   constructor(text: string) {
     const events = text.replaceAll('\r\n ', '').matchAll(/BEGIN:VEVENT\r\n(.*?)\r\nEND:VEVENT/gs);
-    this.parts = [...events].map(([, lines = '']) => ({ lines: lines.split('\r\n') }));
+    this.parts = [...events].map(([, lines = '']) => ({ lines: lines.split('\r\n').map((line) => inZone(line)) }));
+    this.zone = /^DTSTART;TZID=([^:]*)/m.exec(text)?.[1];
   }
 
   get master(): Part | undefined {
@@ -62,6 +90,12 @@ export class EventText {
     return Array.from({ length: count }, (_, day) => this.startMs + day * DAY_MS);
   }
 
+  /** The part that describes the occurrence, or else the series. */
+  partFor(id: number | undefined): Part | undefined {
+    const isPlain = id === undefined || (this.series.includes(id) && !this.exclusions.includes(id));
+    return this.parts.find((part) => idOf(part) === id) ?? (isPlain ? this.master : undefined);
+  }
+
   /** It adds one if there is none. Undefined if the series has no such occurrence. */
   override(id: number | undefined): Part | undefined {
     const known = this.parts.find((part) => msOf(textOf(part, 'RECURRENCE-ID') ?? '') === id);
@@ -74,8 +108,7 @@ export class EventText {
   }
 
   dropOverrides(isDropped: (id: number) => boolean): void {
-    const idOf = (part: Part): number => msOf(textOf(part, 'RECURRENCE-ID') ?? '');
-    this.parts = this.parts.filter((part) => part === this.master || !isDropped(idOf(part)));
+    this.parts = this.parts.filter((part) => part === this.master || !isDropped(idOf(part) ?? 0));
   }
 
   occurrences(): Occurrence[] {
@@ -90,7 +123,11 @@ export class EventText {
   }
 
   print(): string {
-    const events = this.parts.flatMap(({ lines }) => ['BEGIN:VEVENT', ...lines, 'END:VEVENT']);
+    const events = this.parts.flatMap(({ lines }) => [
+      'BEGIN:VEVENT',
+      ...lines.map((line) => inZone(line, this.zone)),
+      'END:VEVENT',
+    ]);
     return ['BEGIN:VCALENDAR', 'VERSION:2.0', 'PRODID:-//Test//EN', ...events, 'END:VCALENDAR', ''].join('\r\n');
   }
 }

@@ -1,5 +1,9 @@
 /** Faults that the meeting model must find. Each replaces a part of the product for the time of one sequence. */
+
+import { textOf } from '../../../src/calendar/jcal.ts';
+import { ClientSeries } from '../../../src/calendar/scheduling/client-series.ts';
 import { isImportStamp } from '../../../src/calendar/scheduling/imported-copy.ts';
+import { Meeting } from '../../../src/calendar/scheduling/meeting.ts';
 import { handlers } from '../../../src/dav/handlers.ts';
 import { Collections } from '../../../src/store/collections/collections.ts';
 import type { MeetingCheck } from '../../../src/store/meeting-checks/check-kinds.ts';
@@ -85,6 +89,26 @@ export const plantedFaults: readonly PlantedFault[] = [
       'askOrganiser',
       (ask) => (served, question) =>
         ask(served, { ...question, answers: isImportStamp(question.stampMs) ? [] : question.answers }),
+    ),
+  ),
+  fault("every update overwrites an attendee's own texts", 'edit', 1_000_000_012, () =>
+    replace(
+      Meeting.prototype,
+      'print',
+      (print) =>
+        function (this: Meeting, parts, others) {
+          return print.call(this, parts, others).replace(/^X-HOLDFAST-SENT-.*\r\n/gm, '');
+        },
+    ),
+  ),
+  fault("an attendee's move is confirmed and dropped", 'edit', 1_000_000_000, () =>
+    replace(ClientSeries.prototype, 'hasSameTimes', () => () => true),
+  ),
+  fault("an attendee's other zone counts as a move", 'edit', 1_000_000_001, () =>
+    replace(
+      ClientSeries.prototype,
+      'hasSameStart',
+      () => (_id, given, earlier) => textOf(given, 'dtstart') === textOf(earlier, 'dtstart'),
     ),
   ),
 ];

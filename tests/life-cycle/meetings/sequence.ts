@@ -3,6 +3,7 @@ import type { Plant } from '../sequence.ts';
 import { withoutCryptography } from '../world/front-end.ts';
 import { perform } from './actions.ts';
 import { checkAgreement, checkTitleStopped, Disagreement, type Rule, readCalendars } from './agreement.ts';
+import { checkOwnTexts } from './own-edits.ts';
 import { Stage } from './stage.ts';
 import { drawSteps, type Step } from './steps.ts';
 
@@ -54,7 +55,7 @@ async function run(steps: readonly Step[], plant?: Plant): Promise<Failure | und
       await runStep(stage, step);
     }
     await stage.settle();
-    checkAgreement(stage, await readCalendars(stage));
+    await check(stage);
     return undefined;
   } catch (error) {
     const failure = { steps: steps.slice(0, done), transcript };
@@ -66,6 +67,13 @@ async function run(steps: readonly Step[], plant?: Plant): Promise<Failure | und
   }
 }
 
+async function check(stage: Stage) {
+  const calendars = await readCalendars(stage);
+  checkAgreement(stage, calendars);
+  checkOwnTexts(stage, calendars);
+  return calendars;
+}
+
 async function runStep(stage: Stage, step: Step): Promise<void> {
   const lines = stage.transcript.length;
   await perform(stage, step);
@@ -73,8 +81,7 @@ async function runStep(stage: Stage, step: Step): Promise<void> {
   stage.isQuiet = false;
   if (!step.settles || step.kind === 'cutOffHub') return void stage.transcript.push('  and at once:');
   await stage.settle();
-  const calendars = await readCalendars(stage);
-  checkAgreement(stage, calendars);
+  const calendars = await check(stage);
   const organiser = stage.meetings.get(step.uid)?.organiser ?? '';
   if (step.kind === 'retitle' && stage.locked.has(organiser))
     checkTitleStopped(`title ${stage.serial}`, organiser, calendars);

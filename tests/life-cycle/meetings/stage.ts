@@ -26,6 +26,20 @@ export interface Known {
   readonly importedLate?: Set<string>;
 }
 
+/** What an attendee has written into a field of her copy. */
+export interface OwnText {
+  readonly who: string;
+  readonly uid: string;
+  /** Undefined for the series. */
+  readonly id: number | undefined;
+  readonly field: string;
+  readonly value: string;
+  /** The organiser's text that her copy had before. */
+  readonly replaced: string;
+  /** What the organiser's own copy had then, which is newer if mail was late or refused. */
+  readonly organisers: string | undefined;
+}
+
 export interface OldVersion {
   readonly hour: number;
   readonly isCancelled: boolean;
@@ -55,6 +69,7 @@ export class Stage {
   readonly recreated = new Set<string>();
   /** By storage group: the records that a lossy failover must keep, because the model relies on them. */
   readonly keptRecords = new Map<string, number>();
+  ownTexts: OwnText[] = [];
   hasRule = false;
   isHubCutOff = false;
   /** A step may have kept mail from a calendar. */
@@ -118,13 +133,16 @@ export class Stage {
 
   /** By UID, in all calendars. */
   async eventsOf(address: string) {
-    const events = new Map<string, { name: string; target: ReturnType<Stage['target']>; text: EventText }>();
+    const events = new Map<
+      string,
+      { name: string; etag: string; target: ReturnType<Stage['target']>; text: EventText }
+    >();
     const home = this.find(address) && (await this.call('home', this.target(address)));
     for (const { kind, name: calendar } of home?.collections ?? []) {
       if (kind !== 'calendar') continue;
       const target = this.target(address, { kind, name: calendar });
-      for (const { name, text = '' } of (await this.call('query', { ...target, data: {} })).objects)
-        events.set(/^UID:(\w+)/m.exec(text)?.[1] ?? '', { name, target, text: new EventText(text) });
+      for (const { name, etag, text = '' } of (await this.call('query', { ...target, data: {} })).objects)
+        events.set(/^UID:(\w+)/m.exec(text)?.[1] ?? '', { name, etag, target, text: new EventText(text) });
     }
     return events;
   }

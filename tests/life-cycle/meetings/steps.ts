@@ -4,6 +4,7 @@
  */
 import { SeededRandom } from '../../../src/base/random.ts';
 import { FRIEND, STORAGE_GROUPS } from '../world/names.ts';
+import { ZONES } from './calendar-text.ts';
 
 export const PEOPLE = ['anna@a.test', 'bo@a.test', 'cy@a.test', 'dora@a.test'];
 export const ROOMS = ['fjord@a.test', 'lake@a.test'];
@@ -28,6 +29,8 @@ export interface Step {
   readonly isOn: boolean;
   /** False: the next step follows before the mail of this one has arrived. */
   readonly settles: boolean;
+  /** In which the client writes. An organiser's uses it for a new time, and an attendee's for all. Undefined: UTC. */
+  readonly zone?: string;
   /** Acts for the calendar's owner, with a share or with full access. Her client may name her as the organiser. */
   readonly assistant?: { readonly address: string; readonly isDelegate: boolean; readonly namesHerself: boolean };
 }
@@ -63,18 +66,21 @@ const WEIGHTS = {
   loseRecords: 2,
   cutOffHub: 1,
 };
-export type Kind = keyof typeof WEIGHTS | 'planOld' | 'updateOld' | 'importMailbox';
+const EDIT_WEIGHTS = { relocate: 3, annotate: 9, moveCopy: 2, leave: 1 };
+export type Kind = keyof typeof WEIGHTS | keyof typeof EDIT_WEIGHTS | 'planOld' | 'updateOld' | 'importMailbox';
 
 /** Lower seeds keep the sequences with which they have found faults. */
 export const FIRST_SEED_WITH_IMPORTS = 7_500_000;
 export const FIRST_SEED_WITH_ASSISTANTS = 100_000_000;
+export const FIRST_SEED_WITH_EDITS = 1_000_000_000;
 
 /** Each sequence leaves some kinds out and favours others, so that rare combinations come up. */
 export function drawSteps(seed: number): Step[] {
   const random = new SeededRandom(seed);
   const oneOf = <T>(choices: readonly T[]): T => choices[random.below(choices.length)] as T;
   const chance = (percent: number): boolean => random.below(100) < percent;
-  const urn = Object.entries(WEIGHTS).flatMap(([kind, weight]) =>
+  const hasEdits = seed >= FIRST_SEED_WITH_EDITS;
+  const urn = Object.entries({ ...WEIGHTS, ...(hasEdits && EDIT_WEIGHTS) }).flatMap(([kind, weight]) =>
     Array<Kind>(weight * oneOf([0, 1, 1, 3])).fill(kind as Kind),
   );
   // Most faults need several steps on the same mailbox.
@@ -94,6 +100,7 @@ export function drawSteps(seed: number): Step[] {
     settles: chance(70),
     ...(seed >= FIRST_SEED_WITH_ASSISTANTS &&
       chance(40) && { assistant: { address: oneOf(PEOPLE), isDelegate: chance(50), namesHerself: chance(70) } }),
+    ...(hasEdits && chance(70) && { zone: oneOf(ZONES) }),
   });
   if (seed >= FIRST_SEED_WITH_IMPORTS && chance(60)) {
     const moving = (): Kind => oneOf(['importMailbox', 'importMailbox', 'importMailbox', 'updateOld']);
@@ -103,5 +110,6 @@ export function drawSteps(seed: number): Step[] {
     return [draw('planOld', 0), draw('planOld', 1), ...rest];
   }
   const opening = [draw('invite', 0), draw('invite', 1), draw('answer', 0), draw('backUp')];
+  if (hasEdits) opening.push(draw('annotate', 0));
   return [...opening, ...Array.from({ length: STEPS - opening.length }, () => draw(oneOf([...urn, 'invite'])))];
 }
