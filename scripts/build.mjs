@@ -83,6 +83,28 @@ const leanPackages = {
   },
 };
 
+/**
+ * The module `pdfjs-dist/cmaps`: the character maps that PDFs with Chinese, Japanese or Korean text refer to by name.
+ * The server's adobe-cmaps.ts becomes the same module.
+ * @type {import('esbuild').Plugin}
+ */
+const adobeCmaps = {
+  name: 'adobe-cmaps',
+  setup: (build) => {
+    build.onResolve({ filter: /^pdfjs-dist\/cmaps$|\/adobe-cmaps\.ts$/ }, async ({ kind, resolveDir }) => {
+      const { path } = await build.resolve('pdfjs-dist/cmaps/LICENSE', { kind, resolveDir });
+      return { path: dirname(path), namespace: 'cmaps' };
+    });
+    build.onLoad({ filter: /./, namespace: 'cmaps' }, ({ path }) => {
+      const names = readdirSync(path).filter((name) => name.endsWith('.bcmap'));
+      const files = names.sort().map((name) => [name, readFileSync(join(path, name), 'base64')]);
+      return {
+        contents: `/*! ${readFileSync(join(path, 'LICENSE'), 'utf8')} */ export const cmaps = ${JSON.stringify(files)};`,
+      };
+    });
+  },
+};
+
 // Bundled CommonJS packages load Node's own modules with `require`, which an ES module lacks.
 const require = `import { createRequire as __createRequire } from 'node:module';
 const require = __createRequire(import.meta.url);`;
@@ -110,7 +132,7 @@ const { outputFiles } = await build({
   target: 'node24',
   banner: { js: require },
   define: { 'process.env.HOLDFAST_BUILD': JSON.stringify(buildName) },
-  plugins: [neighbours, lazyHttp, leanPackages],
+  plugins: [neighbours, lazyHttp, leanPackages, adobeCmaps],
   // One letter beyond ASCII in a licence comment would double the memory for the text of its file.
   legalComments: 'linked',
   write: false,
@@ -134,27 +156,6 @@ const forBrowsers = await build({
   write: false,
   logLevel: 'warning',
 });
-
-/**
- * The module `pdfjs-dist/cmaps`: the character maps that PDFs with Chinese, Japanese or Korean text refer to by name.
- * @type {import('esbuild').Plugin}
- */
-const adobeCmaps = {
-  name: 'adobe-cmaps',
-  setup: (build) => {
-    build.onResolve({ filter: /^pdfjs-dist\/cmaps$/ }, async ({ kind, resolveDir }) => {
-      const { path } = await build.resolve('pdfjs-dist/cmaps/LICENSE', { kind, resolveDir });
-      return { path: dirname(path), namespace: 'cmaps' };
-    });
-    build.onLoad({ filter: /./, namespace: 'cmaps' }, ({ path }) => {
-      const names = readdirSync(path).filter((name) => name.endsWith('.bcmap'));
-      const files = names.sort().map((name) => [name, readFileSync(join(path, name), 'base64')]);
-      return {
-        contents: `/*! ${readFileSync(join(path, 'LICENSE'), 'utf8')} */ export default ${JSON.stringify(files)};`,
-      };
-    });
-  },
-};
 
 /** One classic script, because the viewer's frame can load nothing and starts its worker from the same text. */
 const pdfViewer = await build({

@@ -79,6 +79,7 @@ export interface HousekeepingReport {
     readonly state: string;
     /** Messages that are not in the index yet. */
     readonly backlog: number;
+    readonly attachmentBacklog?: number;
     readonly secondsLeft?: number | null;
     readonly indexedLsn: number;
     readonly databaseLsn: number;

@@ -27,6 +27,7 @@ export interface AssemblyOptions extends Omit<CopyOptions, 'copies' | 'returnMai
   readonly site?: CopyServiceOptions['site'];
   readonly track?: CopyServiceOptions['track'];
   readonly searchReader?: CopyServiceOptions['searchReader'];
+  readonly attachments?: CopyServiceOptions['attachments'];
   readonly sessions: Sessions;
   /** Absent in tests that have no JMAP clients. */
   readonly jmap?: Sessions | undefined;

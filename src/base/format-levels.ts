@@ -66,4 +66,7 @@ export const neededLevel = {
   // access. Below: the commands refuse mail folders, `Default` and `ReadPermission`, users who share a folder stay in
   // one storage group, and a copy of the last release honours only the rights of its own users.
   sharedFolders: 10,
+  // Attachments, `OR` and lists in the criteria of [`Search-Mailbox`](docs/guide/search-and-delete.md#criteria).
+  // Below: `OR`, `-Recipients` and `-Mailboxes` are refused, and `-Text` reports that it has left out the attachments.
+  attachmentSearch: 10,
 };

@@ -179,6 +179,16 @@ export const knownLoginLimits = {
 /** The timing of the pings and reconnects of a channel to a copy. */
 export type ChannelPace = Pick<typeof directoryLimits, 'reconnectMaxMs' | 'pingIntervalMs' | 'pingTimeoutMs'>;
 
+/** The bounds for attachments that a search reads itself, because the content index has not reached them. */
+export const attachmentLimits = {
+  /** For one request of Search-Mailbox, or for all messages of one JMAP query. */
+  waitMs: 5_000,
+  messagesPerQuery: 32,
+  /** Extracted text stays in memory for the next request, but no longer than a purged message stays in the index. */
+  keptMs: 300_000,
+  keptBytes: 16_384 * KIB,
+} as const;
+
 /** The bounds of Search-Mailbox in a copy. A page ends with the first of the `page` limits that it reaches. */
 export const searchLimits = {
   pageMailboxes: 250,

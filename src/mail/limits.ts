@@ -84,6 +84,8 @@ export const MAX_DATE_CHARACTERS = 200;
 export const MAX_SEARCH_DEPTH = 32;
 /** Characters of text taken from one message for BODY and TEXT. */
 export const MAX_SEARCH_TEXT_CHARACTERS = 1_048_576;
+/** An attached text above this size may end beyond that limit, and so is also read like a document. */
+export const LONG_TEXT_FILE_BYTES = 262_144;
 /**
  * The characters of one message's HTML that are read for a search. Markup and images may be many times as large as the
  * text.
@@ -124,6 +126,9 @@ export const MAX_LIST_FINDINGS_BYTES = 600;
 
 /** One criterion of Search-Mailbox. */
 export const MAX_CRITERION_CHARACTERS = 1_000;
+/** The texts that one such criterion may join with OR. Each takes up to three queries of the content index. */
+export const MAX_ALTERNATIVES = 16;
+export const MAX_SEARCHED_RECIPIENTS = 100;
 
 /** A text of a mailbox's profile, and its photo. Active Directory allows no more. */
 export const MAX_PROFILE_CHARACTERS = 128;

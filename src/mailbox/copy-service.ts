@@ -59,6 +59,7 @@ import { LoginRelay } from './login-relay.ts';
 import { OutgoingWork } from './outbox/outgoing-work.ts';
 import { RedirectReview } from './redirect-review.ts';
 import { renewalHandler, returnHandler } from './returned-mail.ts';
+import type { AttachmentReader } from './search/attachment-reader.ts';
 import { SearchTurns } from './search/search-turns.ts';
 import { submissionHandlers } from './submissions/submission-handlers.ts';
 import { SubmissionSender } from './submissions/submission-sender.ts';
@@ -72,6 +73,7 @@ export interface CopyServiceOptions {
   readonly gate: Gate;
   readonly track?: Track | undefined;
   readonly searchReader?: SearchReader | undefined;
+  readonly attachments?: AttachmentReader | undefined;
   /** Read at each use. */
   readonly site?: MailSite | undefined;
   /** The end of the copy's own lease, on the monotonic clock. */
@@ -147,7 +149,7 @@ export class CopyService {
     this.#options = options;
     this.#claims = new PlacementClaims(options.clock);
     this.#logins = new LoginRelay(options);
-    this.#searchTurns = new SearchTurns(options.clock, options.searchReader);
+    this.#searchTurns = new SearchTurns(options.clock, options.searchReader, options.attachments);
     const { storageGroup, host } = options;
     this.#state = { storageGroup, host, active: false, epoch: 0, lossy: false, mode: 'sync' };
   }
@@ -305,7 +307,8 @@ async function handleAlert(
 }
 
 async function handleDelivery(served: Served, delivery: Delivery): Promise<Buffer> {
-  const { store, track, site, senderGroups, searchTurns } = served;
+  const { store, track, site, senderGroups } = served;
+  const { searchText, extract } = served.searchTurns;
   let destinations: readonly Destination[] = [];
   const onPlanned = (planned: readonly Destination[]): void => {
     destinations = planned;
@@ -313,7 +316,7 @@ async function handleDelivery(served: Served, delivery: Delivery): Promise<Buffe
   try {
     const results = await (delivery.isOutgoing
       ? store.outbox.accept(delivery)
-      : store.deliver(delivery, { site, onPlanned, senderGroups, searchText: searchTurns.searchText }));
+      : store.deliver(delivery, { site, onPlanned, senderGroups, searchText, extract }));
     await store.settled();
     trackDelivery(track, delivery, results, destinations);
     return encodeDeliveryResults(results);

@@ -14,7 +14,9 @@ import { silenceReasons } from '../base/wire/network.ts';
 import { formatRange } from '../cluster/register/format-level.ts';
 import { defaultTiming } from '../cluster/timing.ts';
 import { DavService } from '../dav/dav-service.ts';
+import { ProcessExtractor } from '../integrations/documents/process-extractor.ts';
 import { JmapService } from '../jmap/jmap-service.ts';
+import { AttachmentReader } from '../mailbox/search/attachment-reader.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import { openSetting } from '../platform/config/sealed-setting.ts';
@@ -160,7 +162,8 @@ async function openFolder(args: CopyArguments, root: string, logger: Logger): Pr
   await takeFolder({ folder: root, dataFolder, isShared: shared !== null, ...common });
   if (shared !== null) markShared(root);
   const thread = new URL('../processes/copy/content-index-thread.ts', import.meta.url);
-  return new CopyFolder(root, takeSnapshot, new ThreadContentIndex({ root, thread, ...common }));
+  const extractorLock = hostFiles.extractor(dataFolder);
+  return new CopyFolder(root, takeSnapshot, new ThreadContentIndex({ root, thread, extractorLock, ...common }));
 }
 
 function openSessions(
@@ -168,7 +171,7 @@ function openSessions(
   link: ServiceLink,
   settings: () => TransportSettings,
   logger: Logger,
-): Pick<AssemblyOptions, 'sessions' | 'jmap' | 'dav' | 'searchReader'> {
+): Pick<AssemblyOptions, 'sessions' | 'jmap' | 'dav' | 'searchReader' | 'attachments'> {
   const { dataFolder, storageGroup } = args;
   const openFile = tempFilesIn(hostFiles.uploads(dataFolder, storageGroup));
   const { search: searchReader, unpack: unpacker } = new ThreadSearchReader(machineClock, logger);
@@ -177,8 +180,9 @@ function openSessions(
   const customers = localCustomers(dataFolder, machineClock);
   const parts = { clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher, customers };
   const sessions = allSessions(parts);
-  const ports = { ...parts, turns: sessions.turns, random: machineRandom, site: siteOf(args), unpacker };
-  return { sessions, jmap: new JmapService(ports), dav: new DavService(ports), searchReader };
+  const attachments = new AttachmentReader(machineClock, new ProcessExtractor().extract);
+  const ports = { ...parts, turns: sessions.turns, random: machineRandom, site: siteOf(args), unpacker, attachments };
+  return { sessions, jmap: new JmapService(ports), dav: new DavService(ports), searchReader, attachments };
 }
 
 function spamControllerOf(dataFolder: string, settings: () => TransportSettings): () => SpamController | undefined {

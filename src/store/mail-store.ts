@@ -26,7 +26,7 @@ import type { FolderChanges } from './folders/folder-changes.ts';
 import type { RecentMarks } from './folders/recent-marks.ts';
 import type { CommandResponse } from './idempotency/command-facts.ts';
 import type { ImportedMail } from './imported/imported-mail.ts';
-import type { FolderMatches, TextQuery } from './index/content-index.ts';
+import type { FolderMatches, SearchScope, TextQuery } from './index/content-index.ts';
 import type {
   AppendResult,
   ChangeSource,
@@ -162,7 +162,7 @@ export interface MailStore {
   /** The message's bytes, or the given range of them. Problem('BodyDamaged') */
   body(bodyId: number, start?: number, end?: number): Buffer;
   /** Searches the content index. Undefined: it is unavailable, and the caller reads the messages. Never rejects. */
-  searchTexts(folderId: number, requests: readonly TextQuery[]): Promise<FolderMatches | undefined>;
+  searchTexts(scope: SearchScope, requests: readonly TextQuery[]): Promise<FolderMatches | undefined>;
 
   /**
    * One record for all of them (MULTIAPPEND is all or nothing). `replaced` is expunged in the same change.

@@ -49,7 +49,7 @@ import { RecentMarks } from './folders/recent-marks.ts';
 import type { CommandResponse } from './idempotency/command-facts.ts';
 import { knownResponse } from './idempotency/command-history.ts';
 import { ImportedMail } from './imported/imported-mail.ts';
-import type { ContentIndex, FolderMatches, TextQuery } from './index/content-index.ts';
+import type { ContentIndex, FolderMatches, SearchScope, TextQuery } from './index/content-index.ts';
 import { LastChanges } from './last-changes.ts';
 import { COMPRESSION, MAX_TEXT_QUERIES, PIECE_SIZES } from './limits.ts';
 import type { Delivery, DeliveryResult, MailStore } from './mail-store.ts';
@@ -366,8 +366,8 @@ export class StorageGroup implements MailStore {
     return this.stored.body(bodyId, start, end);
   }
 
-  async searchTexts(folderId: number, requests: readonly TextQuery[]): Promise<FolderMatches | undefined> {
-    return requests.length > MAX_TEXT_QUERIES ? undefined : await this.#contentIndex?.search(folderId, requests);
+  async searchTexts(scope: SearchScope, requests: readonly TextQuery[]): Promise<FolderMatches | undefined> {
+    return requests.length > MAX_TEXT_QUERIES ? undefined : await this.#contentIndex?.search(scope, requests);
   }
 
   append(

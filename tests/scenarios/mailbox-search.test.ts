@@ -1,5 +1,6 @@
 /** Search-Mailbox on real stores, handlers and moves. Failures are injected between its requests. */
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -185,7 +186,7 @@ test('mailbox search: a failover or move at each request: every match is counted
       assert.ok(requests >= disturbed);
       assert.deepEqual(
         [event, disturbed, total, failedGroups],
-        [event, disturbed, { searched: 2, rows: 2, found, deleted: found }, []],
+        [event, disturbed, { searched: 2, rows: 2, found, deleted: found, unsearchable: 0 }, []],
       );
       assert.equal(at(ANNA).folder.messageCount, 1);
     }
@@ -232,7 +233,9 @@ test('mailbox search: an export while the mailbox moves: each match is one file 
     await move;
     return await world.finish(ask(storageGroup, method, request));
   };
-  const { total } = await deleteWith({ ask: moving, writer: new MatchFiles(folder) });
+  const writer = new MatchFiles(folder);
+  const { total } = await deleteWith({ ask: moving, writer });
+  await writer.finish();
   const files = globSync('**/*.eml', { cwd: folder }).sort();
   assert.deepEqual(
     files.map((file) => file.replace(/\/\d+\.eml$/, '')),
@@ -243,6 +246,15 @@ test('mailbox search: an export while the mailbox moves: each match is one file 
     [PHISH, LARGE, PHISH],
   );
   assert.equal(total.deleted, 3);
+  const sumOf = (file: string) =>
+    createHash('sha256')
+      .update(readFileSync(join(folder, file)))
+      .digest('hex');
+  assert.deepEqual(
+    readFileSync(join(folder, 'SHA256SUMS'), 'utf8').split('\n').sort(),
+    ['', ...files.map((file) => `${sumOf(file)}  ${file}`)].sort(),
+  );
+  assert.deepEqual(globSync('*', { cwd: folder }).sort(), ['SHA256SUMS', ANNA, BERT]);
 });
 
 test('mailbox search: export paths: names stay inside the folder, which only one search may use', async (t) => {

@@ -8,6 +8,7 @@ export const mailboxSearchLimits = {
   attemptsPerTimeout: 15,
   /** Distinct folders, senders and subjects in the row of a mailbox. */
   samples: 3,
+  namedMailboxes: 1_000,
   maxRows: 50_000,
   /** Failures beyond these appear only in their rows. */
   warnings: 20,

@@ -48,6 +48,8 @@ const MESSAGE_ERRORS: ReadonlySet<string> = new Set(['MessageNotFound', 'BodyNot
 export class MailboxSearch {
   readonly #order: SearchOrder;
   readonly #port: SearchPort;
+  /** Undefined if all mailboxes are searched. */
+  readonly #named: SearchOrder['several'];
   readonly #tally = new SearchTally();
   readonly #failedGroups = new Map<string, Problem>();
   /** The mailboxes of the next round: their storage groups by GUID. */
@@ -59,12 +61,13 @@ export class MailboxSearch {
   constructor(order: SearchOrder, port: SearchPort) {
     this.#order = order;
     this.#port = port;
+    this.#named = order.several ?? (order.only && [order.only]);
   }
 
   async run(): Promise<SearchResult> {
-    const { only, storageGroups, maxRows } = this.#order;
-    if (only === undefined) await this.#inEach(storageGroups, (storageGroup) => this.#list(storageGroup));
-    else this.#pending.set(only.guid, only.storageGroup);
+    const { storageGroups, maxRows } = this.#order;
+    if (this.#named === undefined) await this.#inEach(storageGroups, (storageGroup) => this.#list(storageGroup));
+    else for (const { guid, storageGroup } of this.#named) this.#pending.set(guid, storageGroup);
     this.#listed = this.#pending.size;
     for (let round = 1; round <= limits.attempts && this.#pending.size > 0; round++) {
       // In the last moment of a move, each of its two storage groups refers to the other.
@@ -96,9 +99,9 @@ export class MailboxSearch {
         throw result.reason;
   }
 
-  async #beginPurge(storageGroup: string): Promise<void> {
-    const { deletes, only, criteria } = this.#order;
-    if (deletes) await this.#ask(storageGroup, searchMethods.beginPurge, { guid: only?.guid, criteria });
+  async #beginPurge(storageGroup: string, guid?: string): Promise<void> {
+    const { deletes, criteria } = this.#order;
+    if (deletes) await this.#ask(storageGroup, searchMethods.beginPurge, { guid, criteria });
   }
 
   async #list(storageGroup: string): Promise<void> {
@@ -117,7 +120,7 @@ export class MailboxSearch {
   }
 
   async #search(storageGroup: string, all: readonly string[]): Promise<void> {
-    if (this.#order.only !== undefined) await this.#beginPurge(storageGroup);
+    if (this.#named !== undefined) for (const guid of all) await this.#beginPurge(storageGroup, guid);
     let cursor: Cursor = null;
     for (let done = 0; done < all.length; ) {
       const guids = all.slice(done, done + searchLimits.pageMailboxes);
@@ -138,13 +141,15 @@ export class MailboxSearch {
 
   /** Counts and exports the matches. Returns those that may be deleted. */
   async #take(storageGroup: string, mailbox: MailboxMatches): Promise<readonly Removal[]> {
-    const entry = this.#tally.add(storageGroup, mailbox);
+    const { matches: certain, unsearchable = [] } = mailbox;
+    const taken = this.#order.includesUnsearchable ? [...certain, ...unsearchable] : certain;
+    const entry = this.#tally.add(storageGroup, mailbox, taken);
     if (mailbox.elsewhere !== undefined) this.#pending.set(mailbox.guid, mailbox.elsewhere);
     const removable: Match[] = [];
-    for (const match of mailbox.matches) {
+    for (const match of taken) {
       try {
         await this.#port.writer?.write(mailbox, match, this.#pieces(storageGroup, mailbox.guid, match));
-        if (!mailbox.isRemoved) removable.push(match);
+        if (!mailbox.isRemoved && certain.includes(match)) removable.push(match);
       } catch (error) {
         if (!isProblem(error) || !MESSAGE_ERRORS.has(error.code)) throw error;
         entry.error = mailboxErrors.notExported;

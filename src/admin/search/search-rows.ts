@@ -11,6 +11,11 @@ export const searchColumns: readonly Column[] = [
   { name: 'ResultItemsSize', type: 'text', description: 'Their size.' },
   { name: 'Deleted', type: 'number', description: 'The matches that this command deleted.' },
   { name: 'Recoverable', type: 'number', description: 'The matches that are now recoverable or held items.' },
+  {
+    name: 'Unsearchable',
+    type: 'number',
+    description: 'Further messages that may have -Text in an unreadable attachment.',
+  },
   { name: 'Folders', type: 'list', description: `The first ${limits.samples} folders with matches.` },
   { name: 'Senders', type: 'list', description: `The first ${limits.samples} different senders.` },
   { name: 'Subjects', type: 'list', description: `The first ${limits.samples} different subjects.` },
@@ -20,22 +25,36 @@ export const searchColumns: readonly Column[] = [
   { name: 'Error', type: 'text', description: 'What is incomplete, and the next step.' },
   { name: 'TotalItems', type: 'number', description: 'The matches in all mailboxes, regardless of -ResultSize.' },
   { name: 'TotalDeleted', type: 'number', description: 'The deletions in all mailboxes.' },
+  { name: 'TotalUnsearchable', type: 'number', description: 'The unsearchable messages in all mailboxes.' },
   { name: 'Server', type: 'text', description: 'The host that has the export.' },
 ];
 
-export function searchRows({
-  mailboxes,
-  failedGroups,
-  total,
-  host,
-}: SearchResult & { readonly host?: string }): readonly Row[] {
-  const totals = { TotalItems: total.found, TotalDeleted: total.deleted, Server: host ?? null };
-  const groupRows = failedGroups.map(({ storageGroup, reason }) => ({
+const WITHOUT_ATTACHMENTS =
+  'Attachments were not searched, because the upgrade is unfinished. Run Get-ClusterVersion, and search again after it.';
+
+/** `withoutAttachments` are the storage groups in which only the header and the body were searched for a text. */
+export function searchRows(
+  { mailboxes, failedGroups, total, host }: SearchResult & { readonly host?: string },
+  withoutAttachments: readonly string[],
+): readonly Row[] {
+  const totals = {
+    TotalItems: total.found,
+    TotalDeleted: total.deleted,
+    TotalUnsearchable: total.unsearchable,
+    Server: host ?? null,
+  };
+  const errors = new Map(withoutAttachments.map((storageGroup) => [storageGroup, WITHOUT_ATTACHMENTS]));
+  for (const { storageGroup, reason } of failedGroups)
+    errors.set(
+      storageGroup,
+      `The storage group was not searched completely. ${reason.replace(/\.$/, '')}. Search again when it is online.`,
+    );
+  const groupRows = [...errors].map(([storageGroup, error]) => ({
     ...Object.fromEntries(searchColumns.map(({ name, type }) => [name, type === 'list' ? [] : null])),
     Identity: storageGroup,
     Success: false,
     StorageGroup: storageGroup,
-    Error: `The storage group was not searched completely. ${reason.replace(/\.$/, '')}. Search again when it is online.`,
+    Error: error,
     ...totals,
   }));
   const mailboxRows = mailboxes.map((mailbox) => ({
@@ -45,6 +64,7 @@ export function searchRows({
     ResultItemsSize: printSize(mailbox.sizeBytes),
     Deleted: mailbox.deleted,
     Recoverable: mailbox.recoverable,
+    Unsearchable: mailbox.unsearchable,
     Folders: mailbox.folders,
     Senders: mailbox.senders,
     Subjects: mailbox.subjects,
@@ -65,6 +85,7 @@ export function summaryLines({ mailboxes, total }: SearchResult, rows: readonly 
   return [
     ...failed.map((row) => `Warning: ${String(row['Identity'])}: ${String(row['Error'])}`),
     ...(hidden > 0 ? [cut] : []),
+    ...(total.unsearchable > 0 ? [`Messages with attachments that could not be searched: ${total.unsearchable}.`] : []),
     `Mailboxes searched: ${total.searched}. Messages found: ${total.found}. Deleted: ${total.deleted}.`,
   ];
 }

@@ -1,10 +1,12 @@
 /** The counts of a search by mailbox. It keeps no list of messages, so any number of them may match. */
-import type { MailboxMatches } from '../../copy-api/mailboxes/search-methods.ts';
+import type { MailboxMatches, Match } from '../../copy-api/mailboxes/search-methods.ts';
 import { mailboxSearchLimits as limits } from './limits.ts';
 import type { MailboxResult, SearchResult } from './search-order.ts';
 
 export const mailboxErrors = {
   unreadable: 'Some messages could not be read. Run Test-StorageGroupCopy, then search again.',
+  unsearchable:
+    'Some attachments could not be searched: they are encrypted, damaged, scanned, too large or in an unknown format. Export their messages with -IncludeUnsearchableItems, and read them.',
   notExported: 'Some matches were not exported, because they were moved meanwhile or are damaged. Search again.',
   notDeleted: 'Some matches were not deleted, because they were moved meanwhile. Search again.',
   noRetention:
@@ -12,14 +14,23 @@ export const mailboxErrors = {
   moving: 'The mailbox was not searched, because its move is unfinished. Search again when Move-Mailbox has completed.',
 };
 
-const NO_MATCHES = { found: 0, sizeBytes: 0, recoverable: 0, folders: [], senders: [], subjects: [], error: null };
+const NO_MATCHES = {
+  found: 0,
+  sizeBytes: 0,
+  recoverable: 0,
+  unsearchable: 0,
+  folders: [],
+  senders: [],
+  subjects: [],
+  error: null,
+};
 
 export class SearchTally {
   readonly #mailboxes = new Map<string, MailboxResult>();
 
-  /** Returns the mailbox's entry, in which the caller notes deletions and errors. */
-  add(storageGroup: string, page: MailboxMatches): MailboxResult {
-    const { guid, address, matches } = page;
+  /** Counts `matches`, and returns the mailbox's entry, in which the caller notes deletions and errors. */
+  add(storageGroup: string, page: MailboxMatches, matches: readonly Match[]): MailboxResult {
+    const { guid, address, unsearchable = [] } = page;
     const place = { guid, address, storageGroup, isRemoved: page.isRemoved && page.elsewhere === undefined };
     const entry: MailboxResult = { ...NO_MATCHES, deleted: 0, ...this.#mailboxes.get(guid), ...place };
     for (const { sizeBytes, isDeleted, folderName, from, subject } of matches) {
@@ -30,6 +41,8 @@ export class SearchTally {
       entry.senders = withSample(entry.senders, from);
       entry.subjects = withSample(entry.subjects, subject);
     }
+    entry.unsearchable += unsearchable.length;
+    if (unsearchable.some((each) => !matches.includes(each))) entry.error ??= mailboxErrors.unsearchable;
     if (page.unreadable > 0) entry.error = mailboxErrors.unreadable;
     this.#mailboxes.set(guid, entry);
     return entry;
@@ -49,8 +62,15 @@ export class SearchTally {
       (one, other) =>
         Number(one.error === null) - Number(other.error === null) || (one.address < other.address ? -1 : 1),
     );
-    const sum = (name: 'found' | 'deleted'): number => all.reduce((total, entry) => total + entry[name], 0);
-    const total = { searched, rows: all.length, found: sum('found'), deleted: sum('deleted') };
+    const sum = (name: 'found' | 'deleted' | 'unsearchable'): number =>
+      all.reduce((total, entry) => total + entry[name], 0);
+    const total = {
+      searched,
+      rows: all.length,
+      found: sum('found'),
+      deleted: sum('deleted'),
+      unsearchable: sum('unsearchable'),
+    };
     return { mailboxes: all.slice(0, maxRows), total };
   }
 }

@@ -32,6 +32,8 @@ const mailboxMatches = v.object({
   isRemoved: v.boolean(),
   elsewhere,
   matches: v.array(match),
+  /** Messages that may have the text in an attachment that cannot be read. */
+  unsearchable: v.optional(v.array(match)),
   unreadable: count,
 });
 export type MailboxMatches = Checked<typeof mailboxMatches>;

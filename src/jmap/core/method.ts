@@ -13,6 +13,7 @@ import type { MessageStructure } from '../../mail/message/mime.ts';
 import type { UnpackedView } from '../../mail/outlook/tnef/unpacked-view.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { Account } from '../../mailbox/account/account.ts';
+import type { AttachmentReader } from '../../mailbox/search/attachment-reader.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import type { Folder, IdempotencyKey, Mailbox } from '../../store/mail-types.ts';
 import { invalidArguments } from './errors.ts';
@@ -31,6 +32,8 @@ export interface JmapPorts {
   readonly site?: MailSite | undefined;
   /** Without it, large messages are unpacked on the calling thread too. */
   readonly unpacker?: Unpacker | undefined;
+  /** Without it, attachments are searched only by the content index. */
+  readonly attachments?: AttachmentReader | undefined;
 }
 
 /** Runs `unpackedView` on another thread. Problem('SearchFailed'), and what a read of the message throws. */

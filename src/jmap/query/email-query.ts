@@ -52,5 +52,7 @@ async function respond(run: QueryRun, args: Arguments, context: MethodContext) {
     canCalculateChanges: true,
     ...queryWindow({ ...args, anchor }, ids, context),
     ...(args.calculateTotal && { total: storedTotal ?? ids.length }),
+    // An extension.
+    ...(run.unsearched.pending + run.unsearched.unreadable > 0 && { unsearchedAttachments: run.unsearched }),
   };
 }

@@ -9,6 +9,7 @@ import { compareDates, type EmailView } from '../../store/emails/email-view.ts';
 import type { AccountContext } from '../core/method.ts';
 import { matchesFilter } from '../core/query.ts';
 import { type AttachmentOutline, knownOutline, loadOutline } from './attachment-outlines.ts';
+import { AttachmentSearch, type Unsearched } from './attachment-search.ts';
 import {
   type Candidate,
   type Condition,
@@ -40,6 +41,7 @@ export class QueryRun {
   readonly state: string;
   readonly #context: AccountContext;
   readonly #account: Account;
+  readonly #attachments: AttachmentSearch;
   readonly #longThreads = new Map<string, ThreadKeywords>();
   #hits: ReadonlyMap<Condition, Hits> = new Map();
   #hasMissingBody = false;
@@ -52,6 +54,15 @@ export class QueryRun {
     this.state = emails.state('Email');
     this.#context = context;
     this.#account = context.account;
+    this.#attachments = new AttachmentSearch(
+      context,
+      plan.searches.flatMap(({ searchKeys }) => searchKeys),
+    );
+  }
+
+  /** Known after `searchTexts`. */
+  get unsearched(): Readonly<Unsearched> {
+    return this.#attachments.unsearched;
   }
 
   /** Undefined if the results have to be counted. */
@@ -65,12 +76,13 @@ export class QueryRun {
   async isConsistent(): Promise<boolean> {
     // Searches read the folders themselves, which can be ahead of the index.
     if (this.#hits.size > 0) await this.emails.refresh();
-    return !this.#hasMissingBody && this.emails.state('Email') === this.state;
+    const isComplete = !this.#hasMissingBody && this.unsearched.pending === 0;
+    return isComplete && this.emails.state('Email') === this.state;
   }
 
   /** Must precede `visit` and `test`. */
   async searchTexts(): Promise<void> {
-    this.#hits = await searchTexts(this.#account, this.plan, () => {
+    this.#hits = await searchTexts(this.#account, this.plan, this.#attachments, () => {
       this.#hasMissingBody = true;
     });
   }

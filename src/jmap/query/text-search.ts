@@ -9,6 +9,7 @@ import { ALL_FOLDERS } from '../../store/emails/email-rows.ts';
 import { UidList } from '../../store/folders/uid-list.ts';
 import { MAX_TEXT_QUERIES } from '../../store/limits.ts';
 import type { Folder } from '../../store/mail-types.ts';
+import { type AttachmentSearch, withAttachments } from './attachment-search.ts';
 import { type Condition, TEXT_FIELDS } from './email-filter.ts';
 import type { QueryPlan } from './query-plan.ts';
 
@@ -26,6 +27,7 @@ const TERMS_PER_SEARCH = Math.floor(MAX_TEXT_QUERIES / TEXT_FIELDS.length);
 export async function searchTexts(
   account: Account,
   plan: QueryPlan,
+  attachments: AttachmentSearch,
   onUnreadable: () => void,
 ): Promise<Map<Condition, Hits>> {
   const hits = new Map(plan.searches.map((condition) => [condition, new Map<number, UidList>()]));
@@ -43,9 +45,11 @@ export async function searchTexts(
       return uids;
     };
     try {
-      const common = await narrow(view.uids, requiredKeys);
+      const inAttachments = await attachments.inFolder(view);
+      const widened = (keys: readonly SearchKey[]) => keys.map((key) => withAttachments(key, inAttachments));
+      const common = await narrow(view.uids, widened(requiredKeys));
       for (const [condition, byFolder] of hits) {
-        const uids = plan.required.includes(condition) ? common : await narrow(common, condition.searchKeys);
+        const uids = plan.required.includes(condition) ? common : await narrow(common, widened(condition.searchKeys));
         byFolder.set(folder.id, new UidList(uids));
       }
     } finally {

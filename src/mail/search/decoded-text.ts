@@ -63,10 +63,14 @@ export function searchedTexts({ value, addresses }: DecodedField): readonly stri
  * The searchable text of a message, up to `limit` characters: its texts, those of embedded messages (with their
  * headers) and of winmail.dat, and the names of its parts.
  */
-export function decodedText(bytes: MessageBytes, limit = MAX_SEARCH_TEXT_CHARACTERS): string {
+export function decodedText(
+  bytes: MessageBytes,
+  limit = MAX_SEARCH_TEXT_CHARACTERS,
+  structure = parseMessage(bytes),
+): string {
   const texts: string[] = [];
   const room: Room = { characters: limit, htmlCharacters: MAX_HTML_CHARACTERS };
-  const pending: OpenPart[] = [openMessage(bytes, parseMessage(bytes), false)];
+  const pending: OpenPart[] = [openMessage(bytes, structure, false)];
   for (let open = pending.pop(); open !== undefined && room.characters > 0; open = pending.pop()) {
     const enclosed = enclosedMessage(open);
     const content = enclosed === undefined ? contentText(open, room) : headerTextOf(enclosed, room);
@@ -80,6 +84,18 @@ export function decodedText(bytes: MessageBytes, limit = MAX_SEARCH_TEXT_CHARACT
     else for (const part of open.part.children.toReversed()) pending.push({ ...open, part });
   }
   return texts.join(APART);
+}
+
+/** The parts that have no further parts, also those in embedded messages and in a winmail.dat that can be unpacked. */
+export function* innermostParts(message: MessageBytes): Generator<Pick<OpenPart, 'bytes' | 'part'>> {
+  const room: Room = { characters: Infinity, htmlCharacters: 0 };
+  const pending: OpenPart[] = [openMessage(message, parseMessage(message), false)];
+  for (let open = pending.pop(); open !== undefined; open = pending.pop()) {
+    const inner = enclosedMessage(open) ?? unpackedMessage(open, room);
+    if (inner !== undefined) pending.push(inner);
+    else if (open.part.children.length === 0) yield open;
+    else for (const part of open.part.children.toReversed()) pending.push({ ...open, part });
+  }
 }
 
 /** The remaining budget for reading a message. */

@@ -11,9 +11,10 @@
  */
 
 import { type Steps, stepThrough } from '../../base/async/turns.ts';
-import { type ContentKey, contentKeys, type SearchKey, type TextKey } from '../../mail/search/search.ts';
+import type { CriterionKey } from '../../mail/search/criteria.ts';
+import { type ContentKey, contentKeys, type SearchKey } from '../../mail/search/search.ts';
 import { UidList } from '../../store/folders/uid-list.ts';
-import type { FolderMatches, TextMatches, TextQuery } from '../../store/index/content-index.ts';
+import type { FolderMatches, SearchScope, TextMatches, TextQuery } from '../../store/index/content-index.ts';
 import type { MailQueries } from './mail-queries.ts';
 
 /** The lists are searched in place. Building sets for 64 texts in a large folder would block the thread. */
@@ -22,13 +23,18 @@ interface Known {
   readonly open: UidList;
 }
 
+/** Matches the messages with an attachment that could not be read. */
+export const UNREAD_ATTACHMENT = { key: 'unreadAttachment', text: '' } as const;
+
+type IndexKey = CriterionKey | typeof UNREAD_ATTACHMENT;
+
 const NONE = new Uint32Array();
 
 export class IndexedSearch {
   readonly #uidNext: number;
-  readonly #known: ReadonlyMap<ContentKey, Known>;
+  readonly #known: ReadonlyMap<ContentKey | IndexKey, Known>;
 
-  private constructor(keys: readonly TextKey[], response: FolderMatches) {
+  private constructor(keys: readonly IndexKey[], response: FolderMatches) {
     this.#uidNext = response.uidNext;
     this.#known = new Map(keys.map((key, index) => [key, knownOf(response.answers[index])]));
   }
@@ -40,13 +46,20 @@ export class IndexedSearch {
     key: SearchKey,
   ): Promise<IndexedSearch | undefined> {
     const keys = contentKeys(key).filter((each) => 'text' in each);
-    if (keys.length === 0) return undefined;
-    const response = await store.searchTexts(folderId, keys.map(questionOf));
+    return keys.length === 0 ? undefined : await IndexedSearch.askAbout(store, folderId, keys);
+  }
+
+  static async askAbout(
+    store: Pick<MailQueries, 'searchTexts'>,
+    scope: SearchScope,
+    keys: readonly IndexKey[],
+  ): Promise<IndexedSearch | undefined> {
+    const response = await store.searchTexts(scope, keys.map(questionOf));
     return response === undefined ? undefined : new IndexedSearch(keys, response);
   }
 
   /** Whether the message matches the key, according to the index. Undefined if the message must be read. */
-  tell(key: ContentKey, uid: number): boolean | undefined {
+  tell(key: ContentKey | IndexKey, uid: number): boolean | undefined {
     const known = this.#known.get(key);
     if (known === undefined || uid >= this.#uidNext || has(known.open, uid)) return undefined;
     return has(known.found, uid);
@@ -70,6 +83,7 @@ export class IndexedSearch {
       const known = this.#known.get(key);
       return known && ((uid) => has(known.found, uid) || has(known.open, uid));
     }
+    if (key.key === 'uid') return (uid) => key.set.has(uid);
     if (!('children' in key)) return undefined;
     const tests = key.children.flatMap((child) => this.#testFor(child) ?? []);
     if (key.key === 'and') return tests.length === 0 ? undefined : (uid) => tests.every((test) => test(uid));
@@ -82,7 +96,7 @@ function has(list: UidList, uid: number): boolean {
 }
 
 /** For HEADER, the index is asked about all fields, so the named field must still be checked in the message. */
-function questionOf(key: TextKey): TextQuery {
+function questionOf(key: IndexKey): TextQuery {
   return { field: key.key, text: key.text };
 }
 

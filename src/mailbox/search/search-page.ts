@@ -13,6 +13,7 @@ type FindRequest = RequestOf<typeof searchMethods.find>;
 
 interface Found {
   readonly matches: Match[];
+  readonly unsearchable: Match[];
   unreadable: number;
 }
 
@@ -29,7 +30,7 @@ export class SearchPage {
     this.#discovery = discovery;
     this.#request = request;
     this.#step = turns.begin(discovery);
-    this.#matcher = new ItemMatcher({ discovery, step: this.#step, reader: turns.searchText }, request.criteria);
+    this.#matcher = new ItemMatcher({ discovery, step: this.#step, turns }, request.criteria);
     this.#clock = turns.clock;
   }
 
@@ -41,10 +42,10 @@ export class SearchPage {
       const mailbox = this.#discovery.mailbox(guid);
       if (mailbox === undefined || !this.#discovery.isVisible(mailbox, domains)) continue;
       const { id, address, isRemoved, elsewhere } = mailbox;
-      const found: Found = { matches: [], unreadable: 0 };
+      const found: Found = { matches: [], unsearchable: [], unreadable: 0 };
       const start = finished === 0 ? this.#request.cursor : null;
       const cursor = elsewhere === undefined ? await this.#searchMailbox(id, start, found) : null;
-      if (elsewhere !== undefined || found.matches.length + found.unreadable > 0)
+      if (elsewhere !== undefined || found.matches.length + found.unsearchable.length + found.unreadable > 0)
         mailboxes.push({ guid, address, isRemoved, elsewhere, ...found });
       if (cursor !== null) return { mailboxes, finished, cursor };
     }
@@ -57,7 +58,7 @@ export class SearchPage {
       await this.#step();
       await this.#matcher.enter(this.#discovery.folder(mailboxId, folderId));
       for (const item of this.#items(mailboxId, folderId, index === 0 ? (start?.afterUid ?? 0) : 0)) {
-        await this.#test(item, found);
+        if (!(await this.#test(item, found))) return { folderIds: folderIds.slice(index), afterUid: item.uid - 1 };
         if (this.#isFull()) return { folderIds: folderIds.slice(index), afterUid: item.uid };
         await this.#step();
       }
@@ -80,17 +81,20 @@ export class SearchPage {
     }
   }
 
-  async #test(item: Item, found: Found): Promise<void> {
+  /** Returns false if the next page has to begin with this item. */
+  async #test(item: Item, found: Found): Promise<boolean> {
     try {
-      const match = await this.#matcher.match(item);
-      if (match === undefined) return;
-      found.matches.push(match);
+      const verdict = await this.#matcher.match(item);
+      if (verdict === undefined) return true;
+      found[verdict.isUnsearchable ? 'unsearchable' : 'matches'].push(verdict.match);
       this.#matches += 1;
     } catch (error) {
+      if (isProblem(error, 'AttachmentsPending')) return false;
       // The item has been purged since its row was read.
-      if (isProblem(error, 'BodyNotFound')) return;
+      if (isProblem(error, 'BodyNotFound')) return true;
       if (!isProblem(error, 'BodyDamaged') && !isProblem(error, 'SearchFailed')) throw error;
       found.unreadable += 1;
     }
+    return true;
   }
 }

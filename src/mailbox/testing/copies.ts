@@ -16,7 +16,7 @@ export const HOSTS = ['node1', 'node2'] as const;
 
 export type CopyHost = (typeof HOSTS)[number];
 
-type MoreOptions = Pick<CopyServiceOptions, 'site' | 'dav'>;
+type MoreOptions = Pick<CopyServiceOptions, 'site' | 'dav' | 'attachments'>;
 
 export class Copies {
   readonly network: MemoryNetwork;

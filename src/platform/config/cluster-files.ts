@@ -55,6 +55,8 @@ export const hostFiles = {
   sockets: (dataFolder: string) => join(dataFolder, 'sockets'),
   /** Holds only the lock of the job process. */
   jobs: (dataFolder: string) => join(dataFolder, 'jobs'),
+  /** Holds only the lock by which the copies take turns in reading attachments. */
+  extractor: (dataFolder: string) => join(dataFolder, 'extractor'),
   /** The logs that a witness keeps. */
   witnessLogs: (dataFolder: string) => join(dataFolder, 'witness-logs'),
   witnessLogNames: (dataFolder: string) => join(dataFolder, 'witness-log-names.json'),

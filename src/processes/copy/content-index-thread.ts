@@ -12,11 +12,13 @@ import { present } from '../../base/assert.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { primaryCodeOf, sqliteCodes } from '../../base/sqlite-codes.ts';
 import { MINUTE_MS } from '../../base/units.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 import type { BodyPlace } from '../../store/bodies/pack-entry.ts';
 import { openReader, readTally } from '../../store/database/database.ts';
 import type { ContentIndexState } from '../../store/index/content-index.ts';
 import { IndexRate } from '../../store/index/index-rate.ts';
 import { SearchIndexer } from '../../store/index/search-indexer.ts';
+import { AttachmentCrawler } from './attachment-crawler.ts';
 import { BackgroundThrottle, beginBackgroundWork, SAMPLE_INTERVAL_MS } from './background-throttle.ts';
 import type { ContentIndexThreadSettings, FromContentIndex, ToContentIndex } from './content-index.ts';
 import { type OpenIndexes, openIndexes, removeIndexes, replaceFormer } from './content-index-files.ts';
@@ -54,11 +56,26 @@ class Crawler {
   #isCompared = settings.isResumed;
   readonly #rest = new BackgroundThrottle(beginBackgroundWork());
   readonly searches = new IndexSearches({
-    begin: ({ folderId, questions }) => this.#parts?.indexer.search(folderId, questions),
+    begin: ({ scope, questions }) => this.#parts?.indexer.search(scope, questions),
     send,
     onFailure: (error) => this.#fail(error),
     nowMs: () => performance.now(),
     soon: (work) => void setImmediate(work),
+  });
+  readonly attachments = new AttachmentCrawler({
+    clock: machineClock,
+    lockFolder: settings.extractorLock,
+    packsFolder: settings.packsFolder,
+    indexer: () => this.#parts?.indexer,
+    onProgress: () => this.plan(),
+    onFailure: (error) => {
+      send({
+        type: 'event',
+        level: 'error',
+        event: 'attachments are not indexed',
+        fields: { reason: messageOf(error) },
+      });
+    },
   });
 
   /** A resumed thread may have been started for a query, so it opens the index before it handles that. */
@@ -115,6 +132,7 @@ class Crawler {
       const stretch = { processorMs: (user + system) / MICROSECONDS, passedMs: nowMs - startedMs };
       if (this.#isBehind) this.#restFor(this.#rest.after(stretch, nowMs));
       this.#tell();
+      this.attachments.wake();
     } catch (error) {
       this.#fail(error);
     }
@@ -167,12 +185,14 @@ class Crawler {
     const state: ContentIndexState =
       this.#failure !== null ? 'Failed' : this.#isBehind || indexer?.isTrusted !== true ? 'Crawling' : 'Healthy';
     const backlog = indexer?.backlog() ?? 0;
+    const attachmentBacklog = indexes?.index.attachments.countWaiting() ?? 0;
     const erasedLsn = (indexes?.former ?? indexes)?.index.erasedLsn ?? 0;
     send({
       type: 'status',
       status: {
         state,
         backlog,
+        ...(attachmentBacklog > 0 && { attachmentBacklog }),
         secondsLeft: pace?.secondsLeft({ atMs: nowMs, indexed: indexer?.indexed ?? 0, backlog }) ?? null,
         indexedLsn: indexes?.index.indexedLsn ?? 0,
         databaseLsn: indexer?.databaseLsn() ?? 0,
@@ -244,6 +264,7 @@ port.on('message', (message: ToContentIndex) => {
     case 'rebuild':
       return crawler.rebuild('an administrator asked for it');
     case 'close':
+      crawler.attachments.stop();
       crawler.close();
       return port.close();
   }

@@ -1,167 +1,25 @@
 import assert from 'node:assert/strict';
-import {
-  closeSync,
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  readdirSync,
-  rmSync,
-  writeFileSync,
-  writeSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, copyFileSync, existsSync, openSync, readdirSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
-import { StructureCache } from '../../access/imap/fetch/structure-cache.ts';
-import { RecentRegistry } from '../../access/imap/recent.ts';
-import { Client } from '../../access/imap/testing/imap-world.ts';
 import { ManualClock } from '../../access/imap/testing/manual-clock.ts';
-import { UploadSpace } from '../../access/imap/upload-space.ts';
 import { runToEnd } from '../../base/async/turns.ts';
-import { silentLogger } from '../../base/logger.ts';
-import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { ManualClock as DrivenClock } from '../../base/testing/manual-clock.ts';
-import { openMemoryFile } from '../../base/testing/memory-file.ts';
-import { parseMessage } from '../../mail/message/mime.ts';
 import { DEAR_MESSAGES } from '../../mail/testing/expensive-messages.ts';
 import { UidSet } from '../../mail/uid-set.ts';
-import { searchHere } from '../../mailbox/testing/search-here.ts';
-import { FilePackDevice } from '../../platform/disk/packs/pack-device.ts';
-import { machineClock, machineRandom } from '../../platform/process/machine.ts';
 import type { BodyPlace } from '../../store/bodies/pack-entry.ts';
-import { Packs } from '../../store/bodies/packs.ts';
-import { Database, openReader } from '../../store/database/database.ts';
+import { openReader } from '../../store/database/database.ts';
 import { enableRowSums } from '../../store/database/row-sum.ts';
 import { INDEX_VERSION, madeBy, openIndexFile } from '../../store/index/index-file.ts';
 import { SearchIndexer } from '../../store/index/search-indexer.ts';
 import { INDEX_BATCH_MESSAGES } from '../../store/limits.ts';
-import type { StorageGroup } from '../../store/storage-group.ts';
-import { MemoryJournal } from '../../store/testing/memory-journal.ts';
-import { MemoryPacks } from '../../store/testing/memory-packs.ts';
-import { mountStore } from '../../store/testing/mount-store.ts';
 import { newDelivery } from '../../store/testing/store-world.ts';
-import {
-  CONTENT_INDEX_NAME,
-  INDEX_REST_AFTER_MS,
-  ThreadContentIndex,
-  type ThreadContentIndexOptions,
-} from './content-index.ts';
+import { CONTENT_INDEX_NAME, INDEX_REST_AFTER_MS } from './content-index.ts';
 import { openIndexes } from './content-index-files.ts';
-
-const SIGNATURE = Buffer.alloc(16, 7);
-const thread = new URL('./testing/restless-index-thread.ts', import.meta.url);
-const UTF8 = 'Content-Type: text/plain; charset=utf-8\r\n';
-
-/** A storage group on a real disk with its index, and an IMAP client that has selected its one inbox. */
-class World {
-  readonly root = mkdtempSync(join(tmpdir(), 'holdfast-index-'));
-  readonly index: ThreadContentIndex;
-  readonly #database: Database;
-  readonly #packs: Packs;
-  readonly journal = new MemoryJournal();
-  readonly store: StorageGroup;
-  folderId = 0;
-  #client: Client | undefined;
-
-  constructor(context: TestContext, options: Partial<ThreadContentIndexOptions> = {}) {
-    this.index = new ThreadContentIndex({
-      root: this.root,
-      thread,
-      clock: machineClock,
-      logger: silentLogger,
-      ...options,
-    });
-    mkdirSync(join(this.root, 'packs'));
-    this.#database = new Database({ path: join(this.root, 'database.sqlite'), signature: SIGNATURE });
-    this.#packs = new Packs(new FilePackDevice(join(this.root, 'packs')));
-    this.store = mountStore({
-      database: this.#database,
-      packs: this.#packs,
-      journal: this.journal,
-      clock: machineClock,
-      random: machineRandom,
-      contentIndex: this.index,
-    });
-    context.after(async () => {
-      await this.index.close();
-      this.#database.close();
-      this.#packs.close();
-      rmSync(this.root, { recursive: true });
-    });
-  }
-
-  /** A session of the mailbox that was made first. */
-  async #connect(): Promise<Client> {
-    const clock = new ManualClock();
-    const client = new Client({
-      store: this.store,
-      journal: this.journal,
-      packs: new MemoryPacks(),
-      clock,
-      mailboxId: 1,
-      searchReader: searchHere,
-      uploads: new UploadSpace(clock, openMemoryFile),
-      recent: new RecentRegistry({ store: this.store, clock, logger: silentLogger }),
-      structures: new StructureCache(),
-    });
-    await client.session.start('a0');
-    return client;
-  }
-
-  async start(): Promise<void> {
-    const mailbox = await this.store.createMailbox({ address: 'jo@example.org', displayName: '', credential: null });
-    this.folderId = this.store.folderByName(mailbox.id, 'INBOX')?.id ?? 0;
-    this.index.open(SIGNATURE);
-  }
-
-  append(...texts: readonly string[]): Promise<void> {
-    return this.appendWhole(
-      ...texts.map((text) => `From: a@example.test\r\nSubject: ${text}\r\n${UTF8}\r\n${text}\r\n`),
-    );
-  }
-
-  async appendWhole(...texts: readonly string[]): Promise<void> {
-    const messages = texts.map((text) => {
-      const bytes = Buffer.from(text);
-      return { bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: 0 };
-    });
-    await this.store.append(this.folderId, messages);
-  }
-
-  /** Everything is in the database, and the index has it. */
-  async commit(): Promise<void> {
-    const lsn = await this.store.commitDatabase();
-    this.index.committed();
-    await until(() => this.index.status().state === 'Healthy' && this.index.status().indexedLsn >= lsn);
-  }
-
-  async ask(text: string): Promise<{ found: number[]; open: number[] } | undefined> {
-    const response = await this.index.search(this.folderId, [{ field: 'body', text }]);
-    const only = response?.answers[0];
-    return only && { found: [...only.found], open: [...only.open] };
-  }
-
-  /** The UIDs that a client is told. */
-  async search(criteria: string): Promise<string> {
-    this.#client ??= await this.#connect();
-    const client = this.#client;
-    await client.say('s SELECT INBOX');
-    const response = await client.say(`u UID SEARCH CHARSET UTF-8 ${criteria}`);
-    return /^\* SEARCH ?(.*)$/m.exec(response)?.[1] ?? response;
-  }
-}
-
-async function until(isSo: () => boolean): Promise<void> {
-  for (let waitedMs = 0; !isSo(); waitedMs += 10) {
-    assert.ok(waitedMs < HANG_LIMIT_MS, 'it takes too long');
-    await pause(10);
-  }
-}
+import { SIGNATURE, thread, until, World } from './testing/index-world.ts';
 
 test('content index: what was committed is found, what comes later is read', async (context) => {
   const world = new World(context);

@@ -14,7 +14,13 @@ import { errorCode, messageOf } from '../../base/problem.ts';
 import { MINUTE_MS } from '../../base/units.ts';
 import { databaseIn } from '../../platform/disk/database/database-location.ts';
 import { startThread, threadLimits } from '../../platform/process/threads.ts';
-import type { ContentIndex, ContentIndexStatus, FolderMatches, TextQuery } from '../../store/index/content-index.ts';
+import type {
+  ContentIndex,
+  ContentIndexStatus,
+  FolderMatches,
+  SearchScope,
+  TextQuery,
+} from '../../store/index/content-index.ts';
 
 export const CONTENT_INDEX_NAME = 'content-index.sqlite';
 
@@ -37,6 +43,7 @@ export interface ContentIndexThreadSettings {
   readonly indexPath: string;
   readonly databasePath: string;
   readonly packsFolder: string;
+  readonly extractorLock: string;
   /** In hex. */
   readonly signature: string;
   /** One number, which the thread updates: the id of the body that it is reading, or 0. */
@@ -54,7 +61,7 @@ export type ToContentIndex =
   | {
       readonly type: 'search';
       readonly id: number;
-      readonly folderId: number;
+      readonly scope: SearchScope;
       readonly questions: readonly TextQuery[];
     };
 
@@ -78,6 +85,8 @@ const NOT_RUNNING: ContentIndexStatus = {
 export interface ThreadContentIndexOptions {
   /** The copy's folder. */
   readonly root: string;
+  /** The folder whose lock the host's copies take to read attachments. Default: one in `root`. */
+  readonly extractorLock?: string;
   /** The URL of content-index-thread.ts. */
   readonly thread: URL;
   readonly clock: Clock;
@@ -130,13 +139,13 @@ export class ThreadContentIndex implements ContentIndex {
     return this.#status;
   }
 
-  search(folderId: number, questions: readonly TextQuery[]): Promise<FolderMatches | undefined> {
+  search(scope: SearchScope, questions: readonly TextQuery[]): Promise<FolderMatches | undefined> {
     if (!this.#isThere) return Promise.resolve(undefined);
     this.#lastId += 1;
     const id = this.#lastId;
     return new Promise((resolve) => {
       this.#asked.set(id, { resolve, cancelTimeout: this.#timeOut(id) });
-      this.#send({ type: 'search', id, folderId, questions });
+      this.#send({ type: 'search', id, scope, questions });
     });
   }
 
@@ -157,11 +166,12 @@ export class ThreadContentIndex implements ContentIndex {
   }
 
   #start(signature: string, isResumed = false): void {
-    const { root, thread, logger } = this.#options;
+    const { root, thread, logger, extractorLock = join(root, 'extractor') } = this.#options;
     const workerData: ContentIndexThreadSettings = {
       indexPath: join(root, CONTENT_INDEX_NAME),
       databasePath: databaseIn(root),
       packsFolder: join(root, 'packs'),
+      extractorLock,
       signature,
       reading: sharedNumber(),
       isResumed,
@@ -249,7 +259,7 @@ export class ThreadContentIndex implements ContentIndex {
   #planRest(): void {
     this.#cancelRest();
     const isAtWork = this.#signature !== undefined && this.#worker !== undefined && this.#forResumed === undefined;
-    if (!isAtWork || this.#status.state !== 'Healthy') return;
+    if (!isAtWork || this.#status.state !== 'Healthy' || this.#status.attachmentBacklog !== undefined) return;
     this.#cancelRest = this.#options.clock.after(INDEX_REST_AFTER_MS, () => {
       this.#forResumed = [];
       this.#worker?.postMessage(CLOSE);

@@ -16,13 +16,13 @@ function thread() {
     return undefined;
   }
   const searches = new IndexSearches({
-    begin: ({ folderId }) => search(folderId),
+    begin: ({ scope }) => search(Number(scope)),
     send: (message) => state.sent.push(message.type === 'answer' ? `answer ${message.id}` : message.type),
     onFailure: () => state.sent.push('failure'),
     nowMs: () => state.nowMs,
     soon: (work) => state.planned.push(work),
   });
-  const add = (steps: number) => searches.add({ type: 'search', id: steps, folderId: steps, questions: [] });
+  const add = (steps: number) => searches.add({ type: 'search', id: steps, scope: steps, questions: [] });
   const finish = (): readonly string[] => {
     while (state.planned.length > 0) state.planned.shift()?.();
     return state.sent;

@@ -37,12 +37,9 @@ export async function exportSearch(
     // freshFolder would block the process while it removes the files of an earlier attempt.
     await rm(unfinished, { recursive: true, force: true });
     const target = freshFolder(path);
-    const result = await new MailboxSearch(order, {
-      ask,
-      pause,
-      onProgress,
-      writer: new MatchFiles(target.temporary),
-    }).run();
+    const writer = new MatchFiles(target.temporary);
+    const result = await new MailboxSearch(order, { ask, pause, onProgress, writer }).run();
+    await writer.finish();
     target.finish();
     return result;
   } catch (cause) {

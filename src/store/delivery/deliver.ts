@@ -74,7 +74,7 @@ export class Deliverer {
     this.#delivery = withSharedId(delivery);
     this.#how = how;
     this.#senders = new GroupSenders(delivery, how.senderGroups);
-    this.#purged = new PurgedMail(delivery, how.searchText);
+    this.#purged = new PurgedMail(delivery, how);
     this.#pending = new PendingFiler(delivery, this.#serverFolders);
     this.#site = how.site ?? NO_SITE;
     this.#scripts = new DeliveryScripts(parts.port, parts.scripts, this.#delivery, this.#site);

@@ -3,15 +3,13 @@
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { Destination } from '../mail-types.ts';
 import type { GroupLookup } from './group-senders.ts';
-import type { TextSearch } from './purged-mail.ts';
+import type { PurgeReaders } from './purged-mail.ts';
 
-export interface DeliveryOptions {
+export interface DeliveryOptions extends PurgeReaders {
   /** If absent, only each mailbox's own domain counts as local. */
   readonly site?: MailSite | undefined;
   /** Finds the sender's groups in all storage groups, if a group accepts mail only from members. */
   readonly senderGroups?: GroupLookup | undefined;
-  /** Searches the message for the text of a purge. Without it, that is done on the serving thread. */
-  readonly searchText?: TextSearch | undefined;
   /** Called with the message's destinations, before the delivery is committed. */
   readonly onPlanned?: (destinations: readonly Destination[]) => void;
 }

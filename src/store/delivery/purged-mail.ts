@@ -5,9 +5,14 @@
 
 import { type Pieces, piecesOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
-import { decodeEnvelope } from '../../mail/message/structure/structure-codec.ts';
-import { type Criteria, CriteriaTest } from '../../mail/search/criteria.ts';
-import type { TextKey } from '../../mail/search/search.ts';
+import { decodeEnvelope, decodeStructure } from '../../mail/message/structure/structure-codec.ts';
+import {
+  type AttachmentText,
+  type Extractor,
+  matchesIn,
+  mayHaveAttachedFiles,
+} from '../../mail/search/attachment-text.ts';
+import { type Clause, type ClauseReader, type Criteria, CriteriaTest, meetsAll } from '../../mail/search/criteria.ts';
 import { type ContentQuery, searchInBytes } from '../../mail/search/search-in-bytes.ts';
 import type { Delivery } from '../../mail/transit/delivery.ts';
 import { MAX_PURGE_AHEAD_MS } from '../limits.ts';
@@ -17,18 +22,26 @@ import type { PlanContext } from '../plan-context.ts';
 /** Like searchInBytes, but off the serving thread. */
 export type TextSearch = (query: ContentQuery & { readonly message: Pieces }) => Promise<readonly boolean[]>;
 
+export interface PurgeReaders {
+  /** Searches the message for the text of a purge. Without it, that is done on the serving thread. */
+  readonly searchText?: TextSearch | undefined;
+  /** Without it, no attachment has that text. */
+  readonly extract?: Extractor | undefined;
+}
+
 const searchInPlace: TextSearch = async ({ message, ...query }) =>
   searchInBytes(await message.read(0, message.sizeBytes), query);
 
 export class PurgedMail {
   readonly #delivery: Delivery;
-  readonly #search: TextSearch;
-  /** By criteria: whether the message matches, or the keys that its bytes must still be searched for. */
-  readonly #verdicts = new Map<string, boolean | readonly TextKey[]>();
+  readonly #readers: PurgeReaders;
+  /** By criteria: whether the message matches, or the clauses that its bytes must still be searched for. */
+  readonly #verdicts = new Map<string, boolean | readonly Clause[]>();
+  #attachments: Promise<AttachmentText> | undefined;
 
-  constructor(delivery: Delivery, search: TextSearch = searchInPlace) {
+  constructor(delivery: Delivery, readers: PurgeReaders = {}) {
     this.#delivery = delivery;
-    this.#search = search;
+    this.#readers = readers;
   }
 
   /** The delivery must be planned again after `resolve`. */
@@ -37,18 +50,29 @@ export class PurgedMail {
   }
 
   async resolve(): Promise<void> {
-    const { bytes, remote, acceptedMs: internalDateMs } = this.#delivery;
-    for (const [name, keys] of this.#verdicts) {
-      if (typeof keys === 'boolean') continue;
-      const found = await this.#search({ keys, internalDateMs, message: remote ?? piecesOf(bytes) }).catch(
-        (error: unknown) => {
-          // Search-Mailbox does not delete a message that it cannot read either.
-          if (isProblem(error, 'SearchFailed')) return [false];
-          throw error;
-        },
-      );
-      this.#verdicts.set(name, !found.includes(false));
+    for (const [name, clauses] of this.#verdicts) {
+      if (typeof clauses === 'boolean') continue;
+      const isPurged = await meetsAll(clauses, this.#reader()).catch((error: unknown) => {
+        // Search-Mailbox does not delete a message that it cannot read either.
+        if (isProblem(error, 'SearchFailed')) return false;
+        throw error;
+      });
+      this.#verdicts.set(name, isPurged);
     }
+  }
+
+  #reader(): ClauseReader {
+    const { bytes, remote, structure, acceptedMs: internalDateMs } = this.#delivery;
+    const { searchText = searchInPlace, extract } = this.#readers;
+    const message = remote ?? piecesOf(bytes);
+    return {
+      inMessage: (keys) => searchText({ keys, internalDateMs, message }),
+      inAttachments: async (texts) => {
+        if (extract === undefined || !mayHaveAttachedFiles(decodeStructure(structure).root)) return [];
+        this.#attachments ??= extract(message);
+        return matchesIn(await this.#attachments, texts).found;
+      },
+    };
   }
 
   /** A purge that a wrong clock has dated in the future would cover all new mail from its sender. */
@@ -58,16 +82,16 @@ export class PurgedMail {
       .some(({ purgedMs, criteria }) => purgedMs <= wallMs + MAX_PURGE_AHEAD_MS && this.#verdict(criteria) === true);
   }
 
-  #verdict(criteria: Criteria): boolean | readonly TextKey[] {
+  #verdict(criteria: Criteria): boolean | readonly Clause[] {
     const name = JSON.stringify(criteria);
     const verdict = this.#verdicts.get(name) ?? this.#test(new CriteriaTest(criteria));
     this.#verdicts.set(name, verdict);
     return verdict;
   }
 
-  #test(test: CriteriaTest): boolean | readonly TextKey[] {
+  #test(test: CriteriaTest): boolean | readonly Clause[] {
     const { acceptedMs, structure, sender } = this.#delivery;
-    const keys = test.isInScope(acceptedMs, true) ? test.openKeys(decodeEnvelope(structure), sender) : undefined;
-    return keys !== undefined && (keys.length === 0 || keys);
+    const open = test.isInScope(acceptedMs, true) ? test.openClauses(decodeEnvelope(structure), sender) : undefined;
+    return open !== undefined && (open.length === 0 || open);
   }
 }

@@ -12,7 +12,7 @@ import { isSchedulingMail, isTnefMail, type ReceivedMessage } from '../collectio
 import type { Database } from '../database/database.ts';
 import { wholeRow } from '../database/row-sum.ts';
 import { runsOf } from '../database/uid-ranges.ts';
-import type { FolderMatches, TextQuery } from '../index/content-index.ts';
+import type { FolderMatches, SearchScope, TextQuery } from '../index/content-index.ts';
 import { DISCOVERY_INDEX_ROWS } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-types.ts';
 import { ALL_MAILBOXES, type DeletedItem } from '../mailbox-state.ts';
@@ -50,7 +50,7 @@ export class Discovery {
   /** Takes the event of a purged invitation out of the calendar. Set by the copy's calendar service. */
   withdrawInvitation: ((mail: ReceivedMessage) => Promise<void>) | undefined;
   readonly stored: StoredMessages;
-  readonly searchTexts: (folderId: number, requests: readonly TextQuery[]) => Promise<FolderMatches | undefined>;
+  readonly searchTexts: (scope: SearchScope, requests: readonly TextQuery[]) => Promise<FolderMatches | undefined>;
   readonly objects: Pick<DeletedObjects, 'kindOf' | 'pathOf'>;
   readonly #port: ChangePort;
   readonly #submissions: Omit<Submissions, 'note'>;
@@ -65,7 +65,7 @@ export class Discovery {
   ) {
     this.objects = objects;
     this.stored = store.stored;
-    this.searchTexts = (folderId, queries) => store.searchTexts(folderId, queries);
+    this.searchTexts = (scope, queries) => store.searchTexts(scope, queries);
     this.#port = port;
     this.#submissions = store.submissions;
     this.#rows = database.rows;

@@ -3,8 +3,24 @@
  * broken or missing, searches read the messages instead. The results that it does give are exact (search-words.ts).
  */
 
-/** Which part of a message is meant. `header` is any field, `text` the whole header and the text. */
-export type TextField = 'bcc' | 'cc' | 'from' | 'to' | 'subject' | 'body' | 'text' | 'header';
+/**
+ * Which part of a message is meant. `header` is any field, `text` the whole header and the text, and `attachment` the
+ * text of attached files. `unreadAttachment` ignores the query's text, and finds the messages with an unreadable file.
+ */
+export type TextField =
+  | 'bcc'
+  | 'cc'
+  | 'from'
+  | 'to'
+  | 'subject'
+  | 'body'
+  | 'text'
+  | 'header'
+  | 'attachment'
+  | 'unreadAttachment';
+
+/** A folder's id, or one body. The answers about a body treat it as the message with UID 1. */
+export type SearchScope = number | { readonly bodyId: number };
 
 /** Asks whether `field` contains `text`. Both are compared after `foldForSearch`. */
 export interface TextQuery {
@@ -35,6 +51,8 @@ export interface ContentIndexStatus {
   readonly state: ContentIndexState;
   /** Message bodies that are committed and not in the index yet. */
   readonly backlog: number;
+  /** Bodies whose attachments wait to be read. Absent if there are none. */
+  readonly attachmentBacklog?: number;
   /** The time to index the backlog at the recent rate. Null while the rate is unknown. */
   readonly secondsLeft: number | null;
   readonly indexedLsn: number;
@@ -56,7 +74,7 @@ export interface ContentIndex {
   /** Call it after the database has committed, because there may be new messages to index. */
   committed(): void;
   /** Resolves to undefined if the index is unavailable. Never rejects, and always resolves within a time limit. */
-  search(folderId: number, requests: readonly TextQuery[]): Promise<FolderMatches | undefined>;
+  search(scope: SearchScope, requests: readonly TextQuery[]): Promise<FolderMatches | undefined>;
   /** Throws the index away and rebuilds it, in the background. */
   rebuild(): void;
   status(): ContentIndexStatus;

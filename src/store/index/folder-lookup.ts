@@ -5,7 +5,7 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { Steps } from '../../base/async/turns.ts';
 import { INDEX_LOOKUP } from '../limits.ts';
-import type { FolderMatches, TextMatches, TextQuery } from './content-index.ts';
+import type { FolderMatches, SearchScope, TextMatches, TextQuery } from './content-index.ts';
 import { numbersOf, prepare, VERDICT } from './index-file.ts';
 import type { SearchIndex } from './search-index.ts';
 
@@ -36,8 +36,8 @@ export class FolderLookup {
    * Undefined when there is no such folder yet. No transaction spans the steps: a UID never changes its body, and one
    * that disappears meanwhile needs no answer.
    */
-  *search(folderId: number, queries: readonly TextQuery[]): Steps<FolderMatches | undefined> {
-    const row: unknown = this.#folder.get(folderId);
+  *search(scope: SearchScope, queries: readonly TextQuery[]): Steps<FolderMatches | undefined> {
+    const row: unknown = typeof scope === 'number' ? this.#folder.get(scope) : [2];
     if (row === undefined) return undefined;
     const [uidNext] = row as readonly [number];
     const { indexedLsn } = this.#index;
@@ -45,8 +45,7 @@ export class FolderLookup {
     const inFormer = this.#former?.lookUp(queries);
     const pages: Page[] = [];
     for (let afterUid: number | undefined = 0; afterUid !== undefined; ) {
-      const page: unknown = this.#page.get(folderId, afterUid, uidNext, INDEX_LOOKUP.messages);
-      const [uids, bodyIds] = [numbersOf(page), numbersOf(page, 1)];
+      const { uids, bodyIds } = this.#pageAfter(scope, afterUid, uidNext);
       // A head has a higher id than the body that it refers to, so if the head is indexed, that body is too.
       const { lastBodyId } = this.#index;
       const late = inFormer === undefined ? [] : bodyIds.filter((id) => id > lastBodyId);
@@ -60,6 +59,12 @@ export class FolderLookup {
       yield;
     }
     return { uidNext, indexedLsn, answers: queries.map((_, query) => matchesOf(pages, query)) };
+  }
+
+  #pageAfter(scope: SearchScope, afterUid: number, uidNext: number): { uids: number[]; bodyIds: number[] } {
+    if (typeof scope !== 'number') return { uids: [1], bodyIds: [scope.bodyId] };
+    const page: unknown = this.#page.get(scope, afterUid, uidNext, INDEX_LOOKUP.messages);
+    return { uids: numbersOf(page), bodyIds: numbersOf(page, 1) };
   }
 }
 

@@ -7,9 +7,9 @@ import { INDEX_CACHE_KIB } from '../limits.ts';
 
 /**
  * Raised whenever the tables change, or a message's words are made in another way: search-fold.ts, search-words.ts,
- * decoded-text.ts. A file of another version is discarded, and built again.
+ * decoded-text.ts, and the extraction of attachments. A file of another version is discarded, and built again.
  */
-export const INDEX_VERSION = 5;
+export const INDEX_VERSION = 6;
 
 /** Whether a body contains a text. For a message with a head, the higher verdict of head and body counts. */
 export const VERDICT = { absent: 0, open: 1, found: 2 } as const;
@@ -34,6 +34,7 @@ export function openIndexFile(connection: DatabaseSync, signature: Uint8Array): 
     ${FULL_CHECKPOINT_SYNC};
     PRAGMA cache_size = -${INDEX_CACHE_KIB};
     PRAGMA temp_store = MEMORY;
+    PRAGMA secure_delete = ON;
   `);
   if (connection.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'meta'").get() === undefined) return 'empty';
   const made = String(metaValue(connection, 'made'));

@@ -6,6 +6,7 @@
  *   body_words    the words of the text (word-records.ts). They decide a search within one word, and name the
  *                 candidates for any other, which the caller reads from the packs
  *   header_words  the same for the whole header
+ *   attachment    the text of attached files (attachment-table.ts)
  */
 
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
@@ -13,6 +14,7 @@ import { type DecodedField, searchedTexts } from '../../mail/search/decoded-text
 import { foldForSearch, foldsWithin } from '../../mail/search/search-fold.ts';
 import { searchPieces, wordsOf } from '../../mail/search/search-words.ts';
 import { MAX_INDEXED_CHARACTERS } from '../limits.ts';
+import { ATTACHMENT_SCHEMA, AttachmentTable, isAboutAttachments } from './attachment-table.ts';
 import type { TextField, TextQuery } from './content-index.ts';
 import {
   type BodyRange,
@@ -36,7 +38,8 @@ const SCHEMA = `
 CREATE TABLE meta (name TEXT PRIMARY KEY, value ANY NOT NULL) STRICT, WITHOUT ROWID;
 CREATE TABLE document (id INTEGER PRIMARY KEY, crc32 INTEGER NOT NULL) STRICT;
 ${TABLES.map((name) => RecordTable.schema(name)).join('\n')}
-${VOCABULARY_SCHEMA}`;
+${VOCABULARY_SCHEMA}
+${ATTACHMENT_SCHEMA}`;
 
 const ENVELOPE_FIELDS: readonly TextField[] = ['subject', 'from', 'to', 'cc', 'bcc'];
 /** Between the fields of an envelope. UTF-8 has no such byte. */
@@ -57,6 +60,7 @@ type Tests = Partial<Record<Table, (record: RecordCursor) => number>> | undefine
 export class SearchIndex {
   /** The database's `erasedLsn` when this file was created. */
   readonly erasedLsn: number;
+  readonly attachments: AttachmentTable;
   readonly #connection: DatabaseSync;
   readonly #vocabulary: Vocabulary;
   readonly #tables: Readonly<Record<Table, RecordTable>>;
@@ -72,6 +76,7 @@ export class SearchIndex {
     if (openIndexFile(connection, signature) === 'empty') createSchema(connection, signature, erasedLsn);
     this.erasedLsn = Number(metaValue(connection, 'erased_lsn') ?? 0);
     this.#connection = connection;
+    this.attachments = new AttachmentTable(connection);
     this.#vocabulary = new Vocabulary(connection);
     const table = (name: Table) => new RecordTable(connection, name);
     this.#tables = {
@@ -150,6 +155,7 @@ export class SearchIndex {
   remove(bodyId: number): void {
     if (Number(this.#removeDocument.run(bodyId).changes) === 0) return;
     for (const table of TABLES) this.#tables[table].remove(bodyId);
+    this.attachments.remove(bodyId);
   }
 
   /** Call it inside `change`. It saves the indexer's progress. */
@@ -162,7 +168,7 @@ export class SearchIndex {
   /** The index may change between calls of the returned function, and between their steps. */
   lookUp(queries: readonly TextQuery[]): Lookup {
     const tests = queries.map((query) => testsOf(query, this.#vocabulary));
-    const tables = this.#tables;
+    const [tables, attachments] = [this.#tables, this.attachments];
     return function* (bodyIds) {
       const verdicts = tests.map((each) => new Uint8Array(bodyIds.length).fill(each ? VERDICT.absent : VERDICT.open));
       for (const table of TABLES) {
@@ -176,6 +182,7 @@ export class SearchIndex {
           }
         });
       }
+      yield* attachments.judge(bodyIds, queries, verdicts);
       return verdicts;
     };
   }
@@ -195,6 +202,7 @@ function createSchema(connection: DatabaseSync, signature: Uint8Array, erasedLsn
 }
 
 function testsOf({ field, text }: TextQuery, vocabulary: Vocabulary): Tests {
+  if (isAboutAttachments({ field, text })) return {};
   const folded = foldForSearch(text);
   // The empty text matches only if the field exists, which the index does not record.
   if (folded === '') return undefined;

@@ -12,6 +12,8 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { Steps } from '../../base/async/turns.ts';
 import { headerOf, type MessageBytes } from '../../mail/message/message-bytes.ts';
+import { parseMessage } from '../../mail/message/mime.ts';
+import { type AttachmentText, mayHaveAttachedFiles } from '../../mail/search/attachment-text.ts';
 import { decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';
 import { readHeadEntry } from '../bodies/contents.ts';
 import { type BodyPlace, PLACE_COLUMNS, placeOf } from '../bodies/pack-entry.ts';
@@ -24,7 +26,7 @@ import {
   INDEX_TRANSACTION_BYTES,
   MAX_INDEXED_HEADER_BYTES,
 } from '../limits.ts';
-import type { FolderMatches, TextQuery } from './content-index.ts';
+import type { FolderMatches, SearchScope, TextQuery } from './content-index.ts';
 import { FolderLookup } from './folder-lookup.ts';
 import { type BodyRange, prepare } from './index-file.ts';
 import type { SearchIndex } from './search-index.ts';
@@ -126,8 +128,23 @@ export class SearchIndexer {
   }
 
   /** Undefined when there is no such folder yet, or the index is not to be trusted. */
-  *search(folderId: number, queries: readonly TextQuery[]): Steps<FolderMatches | undefined> {
-    return this.#isSwept ? yield* this.#lookup.search(folderId, queries) : undefined;
+  *search(scope: SearchScope, queries: readonly TextQuery[]): Steps<FolderMatches | undefined> {
+    return this.#isSwept ? yield* this.#lookup.search(scope, queries) : undefined;
+  }
+
+  /** The next body whose attachments are to be read. Its place is undefined if it has been purged. */
+  nextWithFiles(): { readonly bodyId: number; readonly place: BodyPlace | undefined } | undefined {
+    const bodyId = this.#isSwept ? this.#options.index.attachments.nextWaiting() : undefined;
+    if (bodyId === undefined) return undefined;
+    const row: unknown = this.#body.get(bodyId);
+    return { bodyId, place: row === undefined ? undefined : placeOf(row as BodyRow) };
+  }
+
+  /** A body that was purged during the extraction leaves the index, and its text is dropped. */
+  addFiles(bodyId: number, text: AttachmentText | undefined): void {
+    const { index } = this.#options;
+    const isPurged = this.#body.get(bodyId) === undefined;
+    index.change(() => (isPurged ? index.remove(bodyId) : index.attachments.fill(bodyId, text)));
   }
 
   /** Indexes the next batch of new bodies. The database is read before anything is written to the index. */
@@ -178,15 +195,32 @@ export class SearchIndexer {
   }
 
   #add(row: BodyRow): void {
+    const [bodyId, , , , , next] = row;
+    const { index, former } = this.#options;
+    const mayHaveFiles = this.#addWords(row);
+    if (next !== null) return index.attachments.addHead(bodyId, next);
+    if (!mayHaveFiles) return;
+    index.attachments.add(bodyId);
+    // Extracting everything again after each erasure would take hours.
+    const known = former?.attachments.textOf(bodyId);
+    if (known !== undefined) index.attachments.fill(bodyId, known);
+  }
+
+  /** Returns false if the body is known to have no attached files. */
+  #addWords(row: BodyRow): boolean {
     const [bodyId, , , , crc32, next] = row;
     const { index, readBody } = this.#options;
     const entry = readBody(placeOf(row));
-    if (entry === undefined) return index.addUnread(bodyId, crc32);
-    const bytes = (next === null ? undefined : readHeadEntry(entry.subarray(0, entry.length))?.fields) ?? entry;
-    const written = headerOf(bytes);
-    if (written.length > MAX_INDEXED_HEADER_BYTES) return index.addUnread(bodyId, crc32);
-    const header = decodedHeader(written, () => bytes);
-    index.add({ bodyId, nextBodyId: next ?? undefined, crc32, header, text: decodedText(bytes) });
+    const bytes =
+      entry && ((next === null ? undefined : readHeadEntry(entry.subarray(0, entry.length))?.fields) ?? entry);
+    const written = bytes && headerOf(bytes);
+    if (bytes === undefined || written === undefined || written.length > MAX_INDEXED_HEADER_BYTES) {
+      index.addUnread(bodyId, crc32);
+      return true;
+    }
+    const [header, structure] = [decodedHeader(written, () => bytes), parseMessage(bytes)];
+    index.add({ bodyId, nextBodyId: next ?? undefined, crc32, header, text: decodedText(bytes, undefined, structure) });
+    return mayHaveAttachedFiles(structure.root);
   }
 
   /** Runs `read` in one transaction. Keep it short: SQLite cannot reset its write-ahead log while it is open. */

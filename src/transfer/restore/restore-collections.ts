@@ -42,7 +42,9 @@ export async function restoreCollections(
   for (const { index, ...place } of saved) {
     const request = { address: nameInRequests(target), isForeign, ...placeBelow(target.targetFolder, place) };
     const isCopy = (uid: string): boolean => saved.some((other) => other.index !== index && other.index.withUid(uid));
-    const wanted = [...index.entries()].filter(({ bodyId, revision }) => !source.isPurged(bodyId, revision, false));
+    const wanted = [];
+    for (const entry of index.entries())
+      if (!(await source.isPurged(entry.bodyId, entry.revision, false))) wanted.push(entry);
     counts.purged += index.size - wanted.length;
     for (const batch of wanted.length === 0 ? [[]] : batchesOf(wanted)) {
       const objects = batch.map(({ bodyId, uid }) => ({

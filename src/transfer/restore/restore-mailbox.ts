@@ -7,6 +7,7 @@ import { isProblem, Problem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/mailboxes/message-methods.ts';
 import { searchMethods } from '../../copy-api/mailboxes/search-methods.ts';
+import { ProcessExtractor } from '../../integrations/documents/process-extractor.ts';
 import type { Packs } from '../../store/bodies/packs.ts';
 import { savedData } from '../../store/data/mailbox-data.ts';
 import type { Database } from '../../store/database/database.ts';
@@ -104,11 +105,13 @@ async function mergeFrom(
     packs: copy.packs,
   };
   const mail = backupMail(source, order.sourceGuid ?? order.source);
-  const isPurged = purgedBy(await purgesOf(order, port), new StoredMessages(source.queries, source.packs));
+  const stored = new StoredMessages(source.queries, source.packs);
+  const isPurged = purgedBy(await purgesOf(order, port), stored, new ProcessExtractor().extract);
   let purgedMail = 0;
   const missing = async () => {
     const all = missingMessages(mail.messages, await heldMessages(port, nameInRequests(order)), order.targetFolder);
-    const wanted = all.filter(({ bodyId, internalDateMs }) => !isPurged(bodyId, internalDateMs, true));
+    const wanted: (typeof all)[number][] = [];
+    for (const each of all) if (!(await isPurged(each.bodyId, each.internalDateMs, true))) wanted.push(each);
     purgedMail = all.length - wanted.length;
     return wanted;
   };

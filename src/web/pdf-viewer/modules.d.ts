@@ -11,8 +11,7 @@ declare module '*.pfb' {
 }
 
 declare module 'pdfjs-dist/cmaps' {
-  const files: readonly (readonly [name: string, base64: string])[];
-  export default files;
+  export const cmaps: readonly (readonly [name: string, base64: string])[];
 }
 
 declare module 'pdfjs-dist/legacy/build/pdf.worker.mjs';

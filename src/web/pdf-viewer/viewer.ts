@@ -1,5 +1,5 @@
 /** Shows the PDF that the webmail sends. It runs none of the file's scripts, and has no links or forms. */
-import cmaps from 'pdfjs-dist/cmaps';
+import { cmaps } from 'pdfjs-dist/cmaps';
 import { GlobalWorkerOptions, getDocument, type PDFDocumentProxy } from 'pdfjs-dist/legacy/build/pdf.mjs';
 import dingbats from 'pdfjs-dist/standard_fonts/FoxitDingbats.pfb';
 import symbols from 'pdfjs-dist/standard_fonts/FoxitSymbol.pfb';

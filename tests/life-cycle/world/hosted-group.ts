@@ -6,9 +6,11 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { MemoryNetwork } from '../../../src/base/testing/memory-network.ts';
 import { DavService } from '../../../src/dav/dav-service.ts';
+import { extractHere } from '../../../src/integrations/documents/testing/extract-here.ts';
 import type { Customers } from '../../../src/mail/customers.ts';
 import type { MailSite } from '../../../src/mail/transit/site.ts';
 import { SessionScheduler } from '../../../src/mailbox/account/session-scheduler.ts';
+import { AttachmentReader } from '../../../src/mailbox/search/attachment-reader.ts';
 import { Copies, type CopyHost } from '../../../src/mailbox/testing/copies.ts';
 import type { StoredRecord } from '../../../src/store/apply.ts';
 import { Packs } from '../../../src/store/bodies/packs.ts';
@@ -64,6 +66,7 @@ export class HostedGroup {
   readonly copies: Copies;
   /** The services beside mail, by name. */
   readonly services = new Map<string, NonNullable<Copies['onOther']>>();
+  extract = extractHere;
   readonly #clock: Clock;
   readonly #dav: DavService;
   readonly #random: SeededRandom;
@@ -78,7 +81,8 @@ export class HostedGroup {
     const { clock, site, customers } = parts;
     const turns = new SessionScheduler({ clock, sliceMs: 1, yieldTurn: async () => undefined });
     this.#dav = new DavService({ clock, logger: silentLogger, turns, site: { ...site, customers } });
-    this.copies = new Copies(clock, new MemoryNetwork(), name, { site, dav: this.#dav });
+    const attachments = new AttachmentReader(clock, (message) => this.extract(message));
+    this.copies = new Copies(clock, new MemoryNetwork(), name, { site, dav: this.#dav, attachments });
     this.copies.onOther = (hello, ...rest) => this.services.get(hello.service)?.(hello, ...rest);
     this.#clock = parts.clock;
     this.#random = new SeededRandom(parts.seed);

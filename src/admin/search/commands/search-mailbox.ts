@@ -1,19 +1,22 @@
 /** Search-Mailbox: finds messages in one mailbox or all, and counts, exports or deletes them. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
-import { MAX_CRITERION_CHARACTERS } from '../../../mail/limits.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import { MAX_CRITERION_CHARACTERS, MAX_SEARCHED_RECIPIENTS } from '../../../mail/limits.ts';
 import { foldForSearch } from '../../../mail/search/search-fold.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { listAll } from '../../each-storage-group.ts';
 import { hostNamed, storageGroupsOf } from '../../objects.ts';
 import { flag, lineOfText, mailboxIdentity, name, resultSize } from '../../parameters/schemas.ts';
-import { periodBound, periodOf, senderOrDomain } from '../../parameters/search-parameters.ts';
+import { periodBound, senderOrDomain } from '../../parameters/search-parameters.ts';
 import { removedMailboxesIn } from '../../recipients/mailbox-requests.ts';
 import { type FoundMailbox, findMailbox, selectNamed } from '../../recipients/mailboxes.ts';
 import { mailboxSearchLimits } from '../limits.ts';
 import { MailboxSearch, type SearchPort } from '../mailbox-search.ts';
+import { alternativesOf, criteriaOf, hasCriterion } from '../search-criteria.ts';
 import { exportSearchMethod, type SearchOrder, type SearchResult } from '../search-order.ts';
 import { searchColumns, searchRows, summaryLines } from '../search-rows.ts';
 
@@ -30,18 +33,35 @@ function criterion(description: string) {
 const parameters = () =>
   z.strictObject({
     Identity: mailboxIdentity.describe('The mailbox. Default: all mailboxes.').optional(),
+    Mailboxes: z
+      .array(mailboxIdentity)
+      .min(1)
+      .max(mailboxSearchLimits.namedMailboxes)
+      .describe('Several mailboxes, besides -Identity.')
+      .optional(),
     From: senderOrDomain('The exact address or domain in the From header, or of the envelope sender.'),
-    Subject: criterion('Text in the subject, in any case.'),
+    Recipients: z
+      .array(senderOrDomain('An address or domain.').unwrap())
+      .min(1)
+      .max(MAX_SEARCHED_RECIPIENTS)
+      .describe('Exact addresses or domains, one of which is in To, Cc or Bcc.')
+      .optional(),
+    Subject: criterion('Text in the subject, in any case. OR separates alternatives.'),
     MessageId: criterion('The whole Message-ID, with or without angle brackets.'),
-    Text: criterion('Text in the header or body. It needs the role Server Administrator.'),
+    Text: criterion(
+      'Text in the header, the body or an attachment. OR separates alternatives. It needs the role Server Administrator.',
+    ),
     Start: periodBound('The earliest time of receipt'),
     End: periodBound('The latest time of receipt'),
     DeleteContent: flag(
       'Deletes the matches, and those that are still queued. Only Restore-RecoverableItems recovers them.',
     ),
+    IncludeUnsearchableItems: flag('Also counts and exports messages that may have -Text in an unreadable attachment.'),
     ExportPath: lineOfText(PATH_CHARACTERS)
       .startsWith('/', 'an absolute path is expected')
-      .describe('A new or empty folder for the matches, as .eml files. It needs the role Server Administrator.')
+      .describe(
+        'A new or empty folder for the matches, as .eml files with a list of checksums. It needs the role Server Administrator.',
+      )
       .optional(),
     Server: name('The host to export on; it must have copies. Default: one with an active copy.').optional(),
     ResultSize: resultSize('The maximum number of mailboxes to list. All are searched.', mailboxSearchLimits.maxRows),
@@ -53,7 +73,7 @@ export const searchMailbox = declareCommand({
   name: 'Search-Mailbox',
   synopsis: 'Finds messages in all mailboxes, to count, export or delete them.',
   description:
-    'Searches the folders, calendars, address books, recoverable items and held items of one mailbox or all. A message must meet every criterion. The search continues after a failover, and follows a mailbox that moves. A storage group that cannot be searched gets a row with Success false, and the shell exits with an error. Every search is recorded in the audit log.',
+    'Searches the folders, calendars, address books, recoverable items and held items of the named mailboxes, or of all. A message must meet every criterion. The search continues after a failover, and follows a mailbox that moves. A storage group or an attachment that cannot be searched gives a row with Success false, and the shell exits with an error. Every search is recorded in the audit log.',
   parameters,
   permission: 'Recipient Administrator',
   serverOnlyUse: ({ Text: text, ExportPath: path }) => {
@@ -64,7 +84,7 @@ export const searchMailbox = declareCommand({
   unboundOnly: ['Text', 'ExportPath', 'Server'],
   change: { asks: true, asksOnlyWith: 'DeleteContent', describe },
   columns: searchColumns,
-  table: ['Identity', 'Success', 'ResultItemsCount', 'Deleted', 'Recoverable', 'Subjects'],
+  table: ['Identity', 'Success', 'ResultItemsCount', 'Deleted', 'Recoverable', 'Unsearchable', 'Subjects'],
   isFailure: (_, rows) => rows.some((row) => row['Success'] === false),
   examples: [
     {
@@ -79,6 +99,10 @@ export const searchMailbox = declareCommand({
       line: 'Search-Mailbox anna@example.test -Text merger -ExportPath /srv/case',
       what: "Exports Anna's messages that contain the word.",
     },
+    {
+      line: "Search-Mailbox -Mailboxes anna,bert -Recipients rival.example -Text 'falcon OR eagle'",
+      what: 'Counts their mail to that domain with either word, also in attachments.',
+    },
   ],
   handler: async (context, given) => {
     const order = await orderOf(context, given);
@@ -86,7 +110,7 @@ export const searchMailbox = declareCommand({
       given.ExportPath === undefined
         ? await new MailboxSearch(order, portOf(context)).run()
         : await exportMatches(context, { order, path: given.ExportPath }, given.Server);
-    const rows = searchRows(result);
+    const rows = searchRows(result, order.criteria.text === undefined ? [] : searchedGroups(order));
     for (const line of summaryLines(result, rows)) context.reportProgress(line);
     return rows;
   },
@@ -95,37 +119,53 @@ export const searchMailbox = declareCommand({
 /** Validates first, so that the user is not asked to confirm a command that will be refused. */
 function describe(given: Given): string {
   checkCombination(given);
-  const names = ['From', 'Subject', 'MessageId', 'Text', 'Start', 'End'] as const;
+  const names = ['From', 'Recipients', 'Subject', 'MessageId', 'Text', 'Start', 'End'] as const;
   const criteria = names.flatMap((each) => (given[each] === undefined ? [] : `${each} ${JSON.stringify(given[each])}`));
   const messages = criteria.length === 0 ? 'all messages' : `the messages that match ${criteria.join(' and ')}`;
   const [keeping, deleting] = given.ExportPath === undefined ? ['Count', 'Delete'] : ['Export', 'Export and delete'];
-  return `${given.DeleteContent ? deleting : keeping} ${messages} in ${given.Identity ?? 'all mailboxes'}`;
+  return `${given.DeleteContent ? deleting : keeping} ${messages} in ${namedMailboxes(given).join(', ') || 'all mailboxes'}`;
+}
+
+function namedMailboxes({ Identity: one, Mailboxes: more = [] }: Given): readonly string[] {
+  return one === undefined ? more : [one, ...more];
+}
+
+function searchedGroups({ only, storageGroups }: SearchOrder): readonly string[] {
+  return only === undefined ? storageGroups : [only.storageGroup];
 }
 
 function checkCombination(given: Given): void {
   if (given.Server !== undefined && given.ExportPath === undefined)
     throw new Problem('ParameterInvalid', 'Cannot use -Server: nothing is exported. Give -ExportPath too.');
-  const period = given.Identity === undefined ? undefined : (given.Start ?? given.End);
-  if (!given.DeleteContent || (given.From ?? given.Subject ?? given.MessageId ?? given.Text ?? period) !== undefined)
-    return;
+  if (given.IncludeUnsearchableItems && (given.DeleteContent || given.Text === undefined))
+    throw new Problem(
+      'ParameterInvalid',
+      'Cannot use -IncludeUnsearchableItems: it adds messages to a search by text, and none is deleted on suspicion. Give -Text, and omit -DeleteContent.',
+    );
+  for (const each of ['Subject', 'Text'] as const) alternativesOf(given, each);
+  const period = namedMailboxes(given).length === 1 ? (given.Start ?? given.End) : undefined;
+  if (!given.DeleteContent || hasCriterion(given) || period !== undefined) return;
   throw new Problem(
     'ParameterInvalid',
-    'Cannot delete messages: no criterion selects them. Give -From, -Subject, -MessageId or -Text. A period alone is enough only for a single mailbox.',
+    'Cannot delete messages: no criterion selects them. Give -From, -Recipients, -Subject, -MessageId or -Text. A period alone is enough only for a single mailbox.',
   );
 }
 
 async function orderOf(context: AdminContext, given: Given): Promise<SearchOrder> {
   checkCombination(given);
-  const { From: from, Subject: subject, MessageId: messageId, Text: text } = given;
-  // Deleting old mail must not empty the calendar and the address book.
-  const scope = given.DeleteContent && (subject ?? text ?? from ?? messageId) === undefined && { isMailOnly: true };
-  const criteria = { from, subject, messageId, text, ...periodOf(given.Start, given.End), ...scope };
   const document = await context.register();
-  const found = given.Identity === undefined ? undefined : await findEvenIfRemoved(context, given.Identity);
+  const [criteria, names] = [criteriaOf(given, document), namedMailboxes(given)];
+  if (names.length > 1) mustWriteLevel(document, neededLevel.attachmentSearch, 'Cannot search several mailboxes');
+  const named = [];
+  for (const each of names) {
+    const { mailbox, group } = await findEvenIfRemoved(context, each);
+    named.push({ guid: mailbox.guid, storageGroup: group.name });
+  }
   return {
     storageGroups: storageGroupsOf(document).map((group) => group.name),
-    only: found && { guid: found.mailbox.guid, storageGroup: found.group.name },
+    ...(named.length > 1 ? { several: named } : { only: named[0] }),
     criteria,
+    includesUnsearchable: given.IncludeUnsearchableItems,
     deletes: given.DeleteContent,
     isFinal: given.DeleteContent,
     maxRows: given.ResultSize,

@@ -9,7 +9,7 @@ export const getContentIndexStatus = declareCommand({
   name: 'Get-ContentIndexStatus',
   synopsis: 'Shows the status of the full-text search indexes.',
   description:
-    'Shows the content index of every copy, active and passive. Each copy builds its own from its database. While an index is Crawling or Failed, searches read the unindexed messages: they are slower, but still correct. After an upgrade that changes the index, it is Crawling until the new one is complete, and the old one answers searches.',
+    'Shows the content index of every copy, active and passive. Each copy builds its own from its database. While an index is Crawling or Failed, searches read the unindexed messages: they are slower, but still correct. After an upgrade that changes the index, it is Crawling until the new one is complete.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
   permission: 'View-Only Administrator',
   columns: [
@@ -23,6 +23,7 @@ export const getContentIndexStatus = declareCommand({
       type: 'number',
       description: 'How long the backlog will take at the rate of the last minute. Empty while that is not known.',
     },
+    { name: 'AttachmentBacklog', type: 'number', description: 'Indexed messages whose attachments are not yet read.' },
     { name: 'IndexedPosition', type: 'text', description: 'The last indexed record.' },
     { name: 'DatabasePosition', type: 'text', description: 'The database position at the time of the report.' },
     { name: 'ContentIndexErrorMessage', type: 'text', description: 'Why it is Failed.' },
@@ -34,6 +35,7 @@ export const getContentIndexStatus = declareCommand({
     'ContentIndexState',
     'ContentIndexBacklog',
     'ContentIndexSecondsLeft',
+    'AttachmentBacklog',
   ],
   examples: [{ line: 'Get-ContentIndexStatus', what: 'Shows the indexes of all copies.' }],
   handler: async (context, { Identity: identity }) => {
@@ -49,6 +51,7 @@ export const getContentIndexStatus = declareCommand({
           ContentIndexState: index?.state ?? null,
           ContentIndexBacklog: index?.backlog ?? null,
           ContentIndexSecondsLeft: index?.secondsLeft ?? null,
+          AttachmentBacklog: index === null ? null : (index.attachmentBacklog ?? 0),
           IndexedPosition: index === null ? null : formatPosition(index.indexedLsn),
           DatabasePosition: index === null ? null : formatPosition(index.databaseLsn),
           ContentIndexErrorMessage: index?.failure ?? null,

@@ -20,10 +20,12 @@ const PERIOD = ['Start', 'End'];
 
 const fields: readonly FieldSpec[] = [
   { name: 'From', label: 'Sender address or domain' },
+  { name: 'Recipients', label: 'Recipients or their domains' },
   { name: 'Subject', label: 'Subject contains' },
   { name: 'MessageId', label: 'Message-ID' },
   { name: 'Text', label: 'Text contains' },
   { name: 'Identity', label: 'Mailbox (empty for all)', suggests: 'users' },
+  { name: 'Mailboxes', label: 'Further mailboxes' },
   { name: 'Start', label: 'Received from' },
   { name: 'End', label: 'Received until' },
 ];
@@ -42,7 +44,7 @@ export function MailSearchPage({ query: initial }: PageProps) {
     <>
       <PageHead
         title="Find and delete"
-        about="Find a message in every mailbox, such as phishing, and export or delete it."
+        about="Find a message in every mailbox, such as phishing, and export or delete it. The text is also found in attachments. Separate alternatives with OR, and addresses with commas."
       />
       {mayRun(session, COMMAND) ? (
         <SearchForm initial={initial} onSearch={search} />
@@ -83,15 +85,19 @@ function SearchForm({ initial, onSearch }: { initial: Typed; onSearch: (given: G
 function Matches({ query }: { query: Query }) {
   const mayRead = useMayReadMail();
   const total = Number(query.answer?.rows[0]?.['TotalItems'] ?? 0);
+  const unsearchable = Number(query.answer?.rows[0]?.['TotalUnsearchable'] ?? 0);
   const mailbox = (row: Row): string => `${textOf(row['Identity'])}${row['MailboxRemoved'] ? ' (deleted user)' : ''}`;
   return (
     <ListPanel query={query}>
-      {total > 0 && (
+      {total + unsearchable > 0 && (
         <div class="tools">
-          <strong role="status">{messages(total)} found</strong>
+          <strong role="status">
+            {messages(total)} found
+            {unsearchable > 0 && `, and ${unsearchable} with attachments that could not be searched`}
+          </strong>
           <div class="actions">
-            {mayRead && <TaskButton task={exportMatches(query.parameters)} />}
-            <TaskButton task={deleteMatches(query.parameters)} />
+            {mayRead && <TaskButton task={exportMatches(query.parameters, unsearchable > 0)} />}
+            {total > 0 && <TaskButton task={deleteMatches(query.parameters)} />}
           </div>
         </div>
       )}
@@ -106,6 +112,7 @@ function Matches({ query }: { query: Query }) {
           'Folders',
           { name: 'ResultItemsCount', label: 'Matches' },
           { name: 'Recoverable', label: 'Already deleted' },
+          ...(unsearchable > 0 ? [{ name: 'Unsearchable', label: 'Not searchable' }] : []),
         ]}
       />
     </ListPanel>
@@ -121,17 +128,20 @@ function messages(count: unknown = 0): string {
 }
 
 function onMatches(criteria: Given) {
-  const mailbox = criteria['Identity'];
-  return { command: COMMAND, fixed: criteria, subject: typeof mailbox === 'string' ? mailbox : 'All mailboxes' };
+  const named = [criteria['Identity'], criteria['Mailboxes']].flat().filter((each) => typeof each === 'string');
+  return { command: COMMAND, fixed: criteria, subject: named.join(', ') || 'All mailboxes' };
 }
 
-function exportMatches(criteria: Given): Task {
+function exportMatches(criteria: Given, hasUnsearchable: boolean): Task {
   return {
     ...onMatches(criteria),
     label: 'Save messages',
-    intro: 'Exports each matching message as an .eml file on a mailbox server.',
+    intro: 'Exports each matching message as an .eml file on a mailbox server, with a list of checksums.',
     fields: [
       { name: 'ExportPath', label: 'Folder', help: 'A new or empty folder, such as /srv/case.', isRequired: true },
+      ...(hasUnsearchable
+        ? [{ name: 'IncludeUnsearchableItems', label: 'Include messages that could not be searched' }]
+        : []),
     ],
     done: (row) => (row['Server'] ? `The messages were saved on ${textOf(row['Server'])}.` : 'No messages match.'),
   };

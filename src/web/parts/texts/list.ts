@@ -42,6 +42,20 @@ export const t = defineTexts({
   compact: ['Compact list', 'Kompakte Liste'],
   messages: ['Messages', 'Nachrichten'],
 
+  attachmentsPending: [
+    (count: number) =>
+      `The results may be incomplete: the attachments of ${count === 1 ? 'one message' : `${formatNumber(count)} messages`} are still being read.`,
+    (count: number) =>
+      `Die Ergebnisse sind eventuell unvollständig: Die Anhänge von ${count === 1 ? 'einer Nachricht' : `${formatNumber(count)} Nachrichten`} werden noch gelesen.`,
+  ],
+  attachmentsUnreadable: [
+    (count: number) =>
+      `${count === 1 ? 'One message has an attachment' : `${formatNumber(count)} messages have attachments`} that cannot be searched, such as a scan or a locked file.`,
+    (count: number) =>
+      `${count === 1 ? 'Eine Nachricht hat einen Anhang, der' : `${formatNumber(count)} Nachrichten haben einen Anhang, der`} sich nicht durchsuchen lässt, etwa einen Scan oder eine geschützte Datei.`,
+  ],
+  searchAgain: ['Search again', 'Erneut suchen'],
+
   notify: ['Notify me of new mail', 'Neue E-Mails melden'],
   notificationsBlocked: [
     'Cannot show notifications: the browser does not allow them. Allow them in its settings for this site.',

@@ -136,12 +136,12 @@ export class MailCache extends Observable {
     const prefetched = this.#prefetched;
     this.#prefetched = undefined;
     if (prefetched?.key !== JSON.stringify(args)) return undefined;
-    const { ids, position, total } = prefetched.responses.get<QueryResponse>('query');
+    const { ids, ...page } = prefetched.responses.get<QueryResponse>('query');
     const missing = ids.filter((id) => !this.#emails.has(id));
     if (missing.length > limits.pageRows) return undefined;
     if (missing.length > 0)
       await this.#enqueue(async () => this.#adopt(await this.request(...summaryCalls({ ids: missing }))));
-    return { position, total, rows: ids.flatMap((id) => this.#emails.get(id) ?? []) };
+    return { ...page, rows: ids.flatMap((id) => this.#emails.get(id) ?? []) };
   }
 
   /** Stores the responses to `summaryCalls`. A thread that has further emails is completed when it is shown. */

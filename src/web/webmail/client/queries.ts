@@ -12,8 +12,8 @@ export async function queryPage(cache: MailCache, args: object) {
     ['Email/query', { sort, ...args }, 'query'],
     ['Email/get', { '#ids': found, properties: STATE_PROPERTIES }, 'get'],
   );
-  const { ids, position, total } = responses.get<QueryResponse>('query');
-  return { position, total, rows: inOrder(ids, responses.get<GetResponse<EmailState>>('get').list) };
+  const { ids, ...page } = responses.get<QueryResponse>('query');
+  return { ...page, rows: inOrder(ids, responses.get<GetResponse<EmailState>>('get').list) };
 }
 
 /** The results from position `start` to just before `end`, in as many requests as that takes. */

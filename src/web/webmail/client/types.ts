@@ -104,6 +104,8 @@ export interface QueryResponse {
   readonly ids: readonly string[];
   readonly position: number;
   readonly total?: number;
+  /** An extension: how many messages have attachments that a search has left out. */
+  readonly unsearchedAttachments?: { readonly pending: number; readonly unreadable: number };
 }
 
 export interface SetError {

@@ -8,6 +8,7 @@ import type { Route } from '../ui/routes.ts';
 import { useShortcuts } from '../ui/shortcuts.ts';
 import { ActionBar, labelCommand } from './action-bar.tsx';
 import { type ListController, openThread } from './list-controller.ts';
+import { SearchGaps } from './search-gaps.tsx';
 import { ALL, NONE } from './selection.ts';
 import { listOptions, ViewMenu } from './view-menu.tsx';
 import { VirtualList } from './virtual-list.tsx';
@@ -43,6 +44,7 @@ export function ListPane({ controller, route, title }: { controller: ListControl
         )}
         {selectedCount === 0 && <ViewMenu list={list} />}
       </div>
+      {isReady && <SearchGaps list={list} />}
       <VirtualList
         key={JSON.stringify([list.view, isCompact])}
         controller={controller}

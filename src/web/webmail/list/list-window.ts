@@ -7,7 +7,7 @@ import { Observable } from '../client/observable.ts';
 import type { EmailState } from '../client/patches.ts';
 import { queryPage, queryRange } from '../client/queries.ts';
 import { isJmapError } from '../client/responses.ts';
-import type { EmailSummary } from '../client/types.ts';
+import type { EmailSummary, QueryResponse } from '../client/types.ts';
 import { limits } from '../limits.ts';
 import { belongsTo, keyOf, threadIdOf } from './row-keys.ts';
 import { isInScope, type Scope } from './search.ts';
@@ -56,6 +56,7 @@ export class ListWindow extends Observable {
   readonly scope: Scope;
   readonly view: ListView;
   snippets = new Map<string, Snippet>();
+  unsearched: QueryResponse['unsearchedAttachments'];
   error: unknown;
   #loaded: (Page & { readonly end: number; readonly isCounted: boolean }) | undefined;
   /** The cache's revisions when the last load began. */
@@ -198,6 +199,7 @@ export class ListWindow extends Observable {
     ]);
     const end = page.position + limit;
     const { total = end + limits.pageRows } = page;
+    this.unsearched = page.unsearchedAttachments;
     this.#loaded = { position: page.position, rows, total, end, isCounted: page.total !== undefined };
   }
 
