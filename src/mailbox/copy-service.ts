@@ -82,32 +82,30 @@ export interface CopyServiceOptions {
   readonly dav?: { readonly handlers: readonly CopyHandler[] } | undefined;
 }
 
+/** The wrappers for owners and for GUIDs pick their methods among these. */
+const accountHandlers: readonly CopyHandler[] = [
+  ...recipientHandlers,
+  ...groupHandlers,
+  ...accessHandlers,
+  ...sharingHandlers,
+  ...signInHandlers,
+  ...ruleHandlers,
+  ...deletedItemHandlers,
+];
+
 export const copyHandlers: readonly CopyHandler[] = [
   handler(mailMethods.deliver, (body, served: Served) => handleDelivery(served, decodeDelivery(body))),
   handler(mailMethods.deliverAlert, handleAlert),
   ...mailHandlers,
-  ...recipientHandlers,
   ...listingHandlers,
   ...profileHandlers,
   ...placementHandlers,
-  ...groupHandlers,
   ...referenceHandlers,
-  ...accessHandlers,
-  ...sharingHandlers,
-  ...signInHandlers,
   ...reviewHandlers,
-  ...ruleHandlers,
-  ...deletedItemHandlers,
   ...retentionHandlers,
-  ownerHandler([...recipientHandlers, ...accessHandlers, ...ruleHandlers, ...deletedItemHandlers]),
-  pinnedHandler([
-    ...recipientHandlers,
-    ...groupHandlers,
-    ...accessHandlers,
-    ...signInHandlers,
-    ...ruleHandlers,
-    ...deletedItemHandlers,
-  ]),
+  ...accountHandlers,
+  ownerHandler(accountHandlers),
+  pinnedHandler(accountHandlers),
   ...mergeHandlers,
   ...importHandlers,
   exportHandler,

@@ -66,3 +66,15 @@ test('pinned recipients: the mailbox is removed during a command: it is refused,
 test('pinned recipients: the wrapper opens no method to a role that may not call it directly', () => {
   for (const { name, callers } of PINNED_METHODS) assert.deepEqual(callers, pinnedRequest.callers, name);
 });
+
+test('pinned recipients: every method that a command pins: has a handler', async () => {
+  const handlers = handlersOver(hostingWorld().first);
+  const ask = async (name: string, body: Uint8Array) =>
+    Buffer.from((await handlers[name]?.(Buffer.from(body), 'node1')) ?? []);
+  for (const { name: method } of PINNED_METHODS)
+    await assert.rejects(
+      call({ ask }, pinnedRequest, { guid: 'a', method, question: {} }),
+      { code: 'MailboxNotFound' },
+      method,
+    );
+});
