@@ -29,6 +29,7 @@ import * as publishingCommands from './publishing/commands.ts';
 import * as quarantineCommands from './quarantine/commands.ts';
 import * as peopleCommands from './recipients/commands.ts';
 import * as ruleCommands from './rules/commands.ts';
+import { getMessageTrackingLog } from './search/commands/get-message-tracking-log.ts';
 import { searchMailbox } from './search/commands/search-mailbox.ts';
 import { noteNamedRecipients } from './security/audited-recipients.ts';
 import * as securityCommands from './security/commands.ts';
@@ -97,6 +98,7 @@ export const registry: Catalog = new Registry([
   ...Object.values(alertCommands),
   getCommand,
   getHelp,
+  getMessageTrackingLog,
   searchMailbox,
   testReplicationHealth,
 ]);

@@ -42,6 +42,8 @@ export const transferMethods = {
       path: v.nullable(text),
       until: v.nullable(text),
       skipsPurged: v.optional(v.boolean()),
+      /** Only this mail folder and its subfolders. */
+      folder: v.optional(text),
     }),
     /** `sourceGuid`: the mailbox of the backup. */
     response: v.object({
@@ -50,6 +52,8 @@ export const transferMethods = {
       inBackup: count,
       lsn: count,
       sourceGuid: text,
+      /** The time whose state was restored, if it is known. */
+      asOfMs: v.optional(v.number()),
     }),
   }),
   importMailbox: defineMethod('import-mailbox', {

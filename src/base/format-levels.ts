@@ -54,6 +54,8 @@ export const neededLevel = {
   // [deleted items](docs/guide/mailboxes.md#recover-deleted-messages). Below: such mail is restored to the inbox, and a
   // copy of the last release refuses the search.
   trashOrigins: 10,
+  // The restore of one folder from a backup. Below: `Restore-Mailbox -Folder` is refused.
+  folderRestore: 10,
   // Phones, titles and photos in the [global address list](docs/guide/staff-directory.md). Below: `Set-User` and
   // `Set-UserPhoto` are refused, and the fields of a CSV file or of LDAP are not stored.
   profiles: 10,

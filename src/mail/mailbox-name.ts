@@ -86,6 +86,13 @@ export function parentNames(name: string): string[] {
   return levels.slice(1).map((_, index) => levels.slice(0, index + 1).join(HIERARCHY_SEPARATOR));
 }
 
+/** Whether `name` is the folder that a person has typed, in any letter case, or is below it. */
+export function isInFolder(name: string, typed: string, separator = HIERARCHY_SEPARATOR): boolean {
+  const closed = (path: string): string =>
+    (path.endsWith(separator) ? path : path + separator).normalize().toLowerCase();
+  return closed(name).startsWith(closed(typed));
+}
+
 /** INBOX is the same in any case, as a folder and as the first level of one (RFC 3501 5.1, RFC 9051 5.1). */
 function withInbox(name: string): string {
   if (name.length < INBOX.length || name.slice(0, INBOX.length).toUpperCase() !== INBOX) return name;

@@ -4,7 +4,6 @@ export { getDkimKey } from './commands/get-dkim-key.ts';
 export { getImapSettings } from './commands/get-imap-settings.ts';
 export { getManageSieveSettings } from './commands/get-manage-sieve-settings.ts';
 export { getMessage } from './commands/get-message.ts';
-export { getMessageTrackingLog } from './commands/get-message-tracking-log.ts';
 export { getPopSettings } from './commands/get-pop-settings.ts';
 export { getQueue } from './commands/get-queue.ts';
 export { getSendConnector } from './commands/get-send-connector.ts';

@@ -108,6 +108,9 @@ export function pictureFile(description: string): z.ZodString {
     .meta({ format: PICTURE_FORMAT, description });
 }
 
+/** The format of a text that may be a time with its zone. The console also accepts a local time for it. */
+export const TIME_FORMAT = 'time-text';
+
 export const password = z
   .string()
   .min(1, 'it is empty')

@@ -5,7 +5,7 @@ import { Problem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { adminLimits } from '../limits.ts';
 import { parseDay, parseDuration, parseTime } from './quantities.ts';
-import { lineOfText, resultSize } from './schemas.ts';
+import { lineOfText, resultSize, TIME_FORMAT } from './schemas.ts';
 
 /** A bare day means its start or end in UTC. A duration counts back from now. */
 function timeOf(text: string, side: 'start' | 'end', nowMs: number): number | undefined {
@@ -19,6 +19,7 @@ export function periodBound(description: string) {
   const forms = "a time with its zone such as '2026-12-24 18:00+01:00', a day in UTC, or a time ago such as 2h or 7d";
   return lineOfText(40)
     .refine((text) => timeOf(text, 'start', 0) !== undefined, `${forms} is expected`)
+    .meta({ format: TIME_FORMAT })
     .describe(`${description}: ${forms}.`)
     .optional();
 }

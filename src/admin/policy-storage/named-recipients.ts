@@ -12,6 +12,7 @@ import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { ruleIdentity, type TransportRule } from '../../mail/transport-rules/rule.ts';
 import type { AdminContext } from '../context.ts';
 import { orUndefinedOnProblem } from '../each-storage-group.ts';
+import type { Permission } from '../permissions.ts';
 import { allRules } from './read-rules.ts';
 import { unconfined } from './unconfined.ts';
 
@@ -70,6 +71,20 @@ export async function warnOfJournal(context: AdminContext, { guid, address }: Re
       context.reportProgress(
         `Warning: rule ${ruleIdentity(rule)} copies mail to ${address}, and this change affects those copies`,
       );
+}
+
+/**
+ * Called before a change that can delete a journal's mail, or keep copies from it. It needs the role that may change
+ * the rule. Problem('PermissionDenied')
+ */
+export async function checkJournalLimits(context: AdminContext, role: Permission, { guid, address }: Recipient) {
+  if (role === 'Server Administrator') return;
+  const rule = (await rulesNaming(context, guid)).copying.find(({ domain }) => domain === undefined);
+  if (rule === undefined) return;
+  throw new Problem(
+    'PermissionDenied',
+    `Cannot change the retention, hold, quota or forwarding of ${address}: the organisation's rule ${ruleIdentity(rule)} copies mail to it. Ask a Server Administrator.`,
+  );
 }
 
 /** A journal's domain, and the customers, before or after a change. */

@@ -46,6 +46,8 @@ export interface AssembledCopy {
   /** The database's digest, from `digestOf`. */
   readonly digest: string;
   readonly backups: readonly string[];
+  /** When the last of them was taken. */
+  readonly takenMs: number;
 }
 
 /** Problem('BackupMissing' | 'BackupDamaged' | 'FolderNotEmpty' | …): nothing was changed. */
@@ -81,6 +83,7 @@ export async function assembleCopy(options: AssembleOptions): Promise<AssembledC
     generation,
     digest,
     backups: chain.map(({ id }) => id),
+    takenMs: last.takenMs,
   };
 }
 

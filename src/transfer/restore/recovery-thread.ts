@@ -39,8 +39,8 @@ await runThread(async (port, onProgress) => {
   const assembly = { to, until, onProgress };
   const open = async (storageGroup: string, mailbox: string): Promise<RecoveryCopy> => {
     rmSync(to, { recursive: true, force: true });
-    const { lsn, signature } = await (typeof from === 'string'
-      ? assembleCopy({ ...assembly, from: join(from, storageGroup) })
+    const { lsn, signature, endMs } = await (typeof from === 'string'
+      ? fromBackups({ ...assembly, from: join(from, storageGroup) })
       : fromArchive({ ...from, storageGroup }, assembly, mailbox));
     const database = new Database({ path: join(to, DATABASE_NAME), signature: Buffer.from(signature, 'hex') });
     const packs = new Packs(new FilePackDevice(join(to, 'packs')));
@@ -48,7 +48,8 @@ await runThread(async (port, onProgress) => {
       database.close();
       packs.close();
     };
-    return { database, packs, lsn, close };
+    const wantedMs = until !== undefined && 'timeMs' in until ? until.timeMs : Number.POSITIVE_INFINITY;
+    return { database, packs, lsn, asOfMs: endMs && Math.min(endMs, wantedMs), close };
   };
   const storageGroups = await storageGroupsOf(order, until !== undefined && !('timeMs' in until));
   return await restoreMailbox(order, { storageGroups, open }, port, onProgress);
@@ -67,6 +68,15 @@ async function storageGroupsOf(order: RecoveryJob, isPosition: boolean): Promise
   return [...new Set([...likely.filter((name) => found.includes(name)), ...found])];
 }
 
+/** A backup does not say when a position within it was reached. */
+async function fromBackups(order: AssembleOptions) {
+  const { until, onProgress } = order;
+  const { lsn, signature, takenMs } = await assembleCopy(order);
+  if (until !== undefined && 'timeMs' in until && until.timeMs > takenMs)
+    onProgress(`Warning: the backups end at ${new Date(takenMs).toISOString()}, before the restore point`);
+  return { lsn, signature, endMs: until !== undefined && 'lsn' in until ? undefined : takenMs };
+}
+
 async function fromArchive(
   archive: OwnArchive & { readonly storageGroup: string },
   order: Omit<AssembleOptions, 'from'>,
@@ -79,11 +89,11 @@ async function fromArchive(
     isTime ? historyAtTime(await historiesIn(top), archive.history, until.timeMs) : archive.history,
   );
   const stream = chooseStream(await streamsIn(history), archive.storageGroup, until);
-  const { lsn } = await assembleFromArchive(history, {
+  const { lsn, sentMs } = await assembleFromArchive(history, {
     ...order,
     ...stream,
     acceptsLess: false,
     bodies: { ofMailbox },
   });
-  return { lsn, signature: stream.signature };
+  return { lsn, signature: stream.signature, endMs: sentMs };
 }

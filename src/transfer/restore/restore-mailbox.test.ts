@@ -145,3 +145,20 @@ test('export: scripts of any name become files of their own within the export', 
   assert.deepEqual([files.length, files.every((name) => name.endsWith('.sieve'))], [names.length, true]);
   assert.equal(readFileSync(join(root, 'sieve', 'main.sieve'), 'utf8'), '# main\nkeep;');
 });
+
+test('restore: one folder: it returns with its subfolders, also a message that another folder still has', async () => {
+  const { world, store, mailbox, inbox } = await story();
+  const names = ['Clients', 'Clients/Acme', 'Clients old'];
+  for (const name of names) await store.append((await store.createFolder(mailbox.id, name)).id, [newMessage(name)]);
+  await store.append(inbox.id, [newMessage('Clients')]);
+  await store.scripts.change(mailbox.id, () => [{ name: 'main', text: 'keep;', isActive: true }]);
+  const backups = backupsOf({ First: world });
+  for (const name of names) await store.deleteFolder(mailbox.id, name);
+  await store.scripts.change(mailbox.id, () => []);
+  const restore = (folder: string) =>
+    restoreMailbox({ ...orderFor(store, ANNA), folder }, backups, portTo(store), quiet);
+  await assert.rejects(restore('Client'), { code: 'FolderNotFound', message: /one of .*Clients/ });
+  assert.partialDeepStrictEqual(await restore('clients'), { restored: 2, alreadyThere: 0, inBackup: 2 });
+  const counts = names.map((name) => store.folderByName(mailbox.id, name)?.messageCount);
+  assert.deepEqual([counts, store.scripts.of(mailbox.id)], [[1, 1, undefined], []]);
+});

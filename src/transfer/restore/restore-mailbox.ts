@@ -3,11 +3,13 @@
  * another owner when the backup was taken, and the mailbox may have been in another storage group.
  */
 
-import { isProblem, Problem } from '../../base/problem.ts';
+import { abbreviatedList, isProblem, Problem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/mailboxes/message-methods.ts';
 import { searchMethods } from '../../copy-api/mailboxes/search-methods.ts';
 import { ProcessExtractor } from '../../integrations/documents/process-extractor.ts';
+import { isMailFolder } from '../../mail/collection-names.ts';
+import { isInFolder } from '../../mail/mailbox-name.ts';
 import type { Packs } from '../../store/bodies/packs.ts';
 import { savedData } from '../../store/data/mailbox-data.ts';
 import type { Database } from '../../store/database/database.ts';
@@ -24,7 +26,7 @@ import {
   nameInRequests,
   withRetries,
 } from '../merge/merge-mailbox.ts';
-import { missingMessages } from '../merge/merge-plan.ts';
+import { type HeldMessage, missingMessages } from '../merge/merge-plan.ts';
 import { backupMail, mailboxInBackup } from './backup-mail.ts';
 import { purgedBy } from './purged-contents.ts';
 import { restoreCollections } from './restore-collections.ts';
@@ -36,6 +38,8 @@ export interface MailboxRestore extends MergeTarget {
   readonly sourceGuid?: string | undefined;
   /** Leaves out what Search-Mailbox has deleted from the target. */
   readonly skipsPurged?: boolean | undefined;
+  /** Only this mail folder and its subfolders. */
+  readonly folder?: string | undefined;
 }
 
 /** One storage group as its backup has it. */
@@ -43,6 +47,8 @@ export interface RecoveryCopy {
   readonly database: Database;
   readonly packs: Packs;
   readonly lsn: number;
+  /** The time whose state it has, if that is known. */
+  readonly asOfMs?: number | undefined;
   close(): void;
 }
 
@@ -57,6 +63,8 @@ export interface Backups {
 const MAX_SEARCHED_GROUPS = 8;
 /** The problems of a backup that does not reach back to the restore point. */
 const NOT_SO_OLD = ['BackupMissing', 'ArchiveEmpty', 'RestorePointPassed'];
+const NO_OBJECTS = { written: 0, exists: 0, collides: 0, purged: 0 };
+const NAMED_FOLDERS = 20;
 
 /** Problem('MailboxNotFound' | 'MailboxFull' | …), and those of `backups`. */
 export async function restoreMailbox(
@@ -64,7 +72,7 @@ export async function restoreMailbox(
   backups: Backups,
   port: MergePort,
   onProgress: (line: string) => void,
-): Promise<MergeResult & { readonly lsn: number; readonly sourceGuid: string }> {
+): Promise<MergeResult & Pick<RecoveryCopy, 'lsn' | 'asOfMs'> & { readonly sourceGuid: string }> {
   const wanted = order.sourceGuid ?? order.source;
   const open = [...backups.storageGroups];
   const misses: Miss[] = [];
@@ -107,17 +115,23 @@ async function mergeFrom(
   const mail = backupMail(source, order.sourceGuid ?? order.source);
   const stored = new StoredMessages(source.queries, source.packs);
   const isPurged = purgedBy(await purgesOf(order, port), stored, new ProcessExtractor().extract);
+  const isChosen = folderTest(source.queries, mail.mailbox.id, order.folder);
+  const inChosen = ({ folderName }: HeldMessage): boolean => isChosen(folderName);
   let purgedMail = 0;
   const missing = async () => {
-    const all = missingMessages(mail.messages, await heldMessages(port, nameInRequests(order)), order.targetFolder);
+    const held = await heldMessages(port, nameInRequests(order));
+    // All folders are compared, so that a copy in another folder does not stand in for a lost message.
+    const all = missingMessages(mail.messages, held, order.targetFolder).filter(inChosen);
     const wanted: (typeof all)[number][] = [];
     for (const each of all) if (!(await isPurged(each.bodyId, each.internalDateMs, true))) wanted.push(each);
     purgedMail = all.length - wanted.length;
     return wanted;
   };
-  const messages = await new MailboxMerger({ ...mail, guide: { missing } }, order, port).run(onProgress);
+  const chosen = { messages: mail.messages.filter(inChosen), subscriptions: mail.subscriptions.filter(isChosen) };
+  const messages = await new MailboxMerger({ ...mail, ...chosen, guide: { missing } }, order, port).run(onProgress);
+  const isWhole = order.folder === undefined;
   const backup = { ...source, mailbox: mail.mailbox, isPurged };
-  const { written, exists, collides, purged } = await restoreCollections(backup, order, port);
+  const { written, exists, collides, purged } = isWhole ? await restoreCollections(backup, order, port) : NO_OBJECTS;
   const objects = written + exists + collides + purged;
   if (purgedMail + purged > 0)
     onProgress(
@@ -127,7 +141,7 @@ async function mergeFrom(
   if (collides > 0)
     onProgress(`Warning: the room is not free for ${collides} of the bookings. Give -TargetFolder to see them.`);
   // With a target folder the administrator wants to look at mail, and not to change the mailbox.
-  if (order.guid !== undefined && order.targetFolder === null) {
+  if (isWhole && order.guid !== undefined && order.targetFolder === null) {
     const request = { address: order.guid, saved: savedData(source, mail.mailbox) };
     for (const note of await withRetries(port.rest, () => call(port, messageMethods.restoreData, request)))
       onProgress(note);
@@ -138,8 +152,20 @@ async function mergeFrom(
     alreadyThere,
     inBackup: messages.inBackup + objects,
     lsn: copy.lsn,
+    ...(copy.asOfMs !== undefined && { asOfMs: copy.asOfMs }),
     sourceGuid: mail.mailbox.guid,
   };
+}
+
+/** Problem('FolderNotFound') */
+function folderTest(queries: Queries, mailboxId: number, wanted: string | undefined): (name: string) => boolean {
+  if (wanted === undefined) return () => true;
+  const isChosen = (name: string): boolean => isInFolder(name, wanted);
+  const folders = queries.folders(mailboxId).filter(isMailFolder);
+  const names = folders.map(({ name }) => name);
+  if (names.some(isChosen)) return isChosen;
+  const next = `Choose an earlier time, or one of ${abbreviatedList(names, NAMED_FOLDERS)}`;
+  throw new Problem('FolderNotFound', `Cannot restore ${wanted}: the mailbox had no such folder then. ${next}.`);
 }
 
 async function purgesOf({ guid, skipsPurged }: MailboxRestore, port: MergePort): Promise<readonly Purge[]> {

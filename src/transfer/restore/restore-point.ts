@@ -16,6 +16,6 @@ export function parseRestorePoint(text: string): RestorePoint {
   if (timeMs !== undefined) return { timeMs };
   throw new Problem(
     'ArgumentInvalid',
-    'Cannot restore: --until is an LSN such as 2:117, or a time such as 2026-11-22T14:30:00Z.',
+    'Cannot restore: the restore point is not valid. Give an LSN such as 2:117, or a time such as 2026-11-22T14:30:00Z.',
   );
 }

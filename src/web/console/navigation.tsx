@@ -24,6 +24,7 @@ import { AccountPolicyPage, DeletedUsersPage, UsersPage } from './pages/users.ts
 import type { PageProps } from './parts/page.tsx';
 import { SenderListsPage } from './policy/sender-lists.tsx';
 import type { Route } from './route.ts';
+import { DeletedItemsPage } from './users/deleted-items.tsx';
 
 type Page = FunctionComponent<PageProps>;
 
@@ -33,6 +34,7 @@ const pages: Readonly<Record<string, readonly [Page, Page?]>> = {
   mailboxes: [UsersPage, UserPage],
   'account-policy': [AccountPolicyPage],
   deleted: [DeletedUsersPage],
+  recover: [UsersPage, DeletedItemsPage],
   erased: [ErasuresPage, ErasurePage],
   groups: [GroupsPage, GroupPage],
   domains: [DomainsPage, DomainPage],
@@ -90,6 +92,7 @@ const menu: MenuSections = {
 const forDomains = new Set([
   'mailboxes',
   'deleted',
+  'recover',
   'account-policy',
   'groups',
   'domains',
@@ -116,7 +119,7 @@ export function pageAt({ page, detail }: Route, isBound: boolean): { readonly pa
   if (found === undefined) return { page: 'overview', Page: OverviewPage };
   const [list, one = list] = found;
   return {
-    page: ['deleted', 'erased', 'account-policy'].includes(page) ? 'mailboxes' : page,
+    page: ['deleted', 'recover', 'erased', 'account-policy'].includes(page) ? 'mailboxes' : page,
     Page: detail === '' ? list : one,
   };
 }

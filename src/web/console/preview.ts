@@ -1,4 +1,5 @@
 /** What the administrator is shown before a change, and whether it is still true at the moment of the change. */
+import type { Row } from '../../admin/command.ts';
 import { Refusal } from '../parts/request.ts';
 import type { Given } from './command-line.ts';
 import { textOf } from './labels.ts';
@@ -37,20 +38,33 @@ export function changesSincePreview(told: Preview, now: Preview): readonly strin
   return changes.length > 0 || isGone || now.whatIf !== told.whatIf ? changes : undefined;
 }
 
+interface Cautions {
+  readonly lines: readonly string[];
+  /** The object as it is now, if someone else has changed an edited setting. */
+  readonly changed?: Row;
+}
+
 /**
  * What the administrator must see before a task runs: the consequence of a command that takes -Force, and each edited
  * setting that someone else has changed since the page was loaded.
  */
-export async function cautionsAbout(server: Server, task: Task, given: Given, hasForce: boolean): Promise<string[]> {
+export async function cautionsAbout(server: Server, task: Task, given: Given, hasForce: boolean): Promise<Cautions> {
   const { command, current, fields = [] } = task;
   const consequence = hasForce ? [`${(await server.run(command, { ...given, WhatIf: true })).whatIf}.`] : [];
   const source = settingsSources[command];
-  if (current === undefined || source === undefined || source.key !== undefined) return consequence;
-  const columns = fields.filter(({ name }) => Object.hasOwn(given, name)).map(({ name, column = name }) => column);
-  const edited = { ...source, columns };
+  if (current === undefined || source === undefined) return { lines: consequence };
   const { rows } = await server.run(source.command, chosenIn(given, source));
-  const changes = changesBetween(settingsIn([current], edited), settingsIn(rows, edited));
-  return [...consequence, ...changes.map((change) => `${change} Confirm to overwrite that change.`)];
+  const now = rows.find((row) => source.key === undefined || row[source.key] === current[source.key]) ?? {};
+  const edited = fields.filter(({ name }) => Object.hasOwn(given, name));
+  const changes = edited.flatMap(({ name, column = name }) => {
+    const one = { command, columns: [column] };
+    const isList = [current[column], now[column]].some(Array.isArray);
+    const next = isList
+      ? 'The field now has both changes. Check it, and confirm.'
+      : 'Confirm to overwrite that change.';
+    return changesBetween(settingsIn([current], one), settingsIn([now], one)).map((change) => `${change} ${next}`);
+  });
+  return { lines: [...consequence, ...changes], ...(changes.length > 0 && { changed: now }) };
 }
 
 /**

@@ -27,7 +27,7 @@ export interface FieldSpec {
   readonly section?: string;
   /** Offers a random password. */
   readonly generates?: boolean;
-  /** `time` is shown in the browser's time zone; `lines` is edited in a text area, which keeps line breaks. */
+  /** `time` is in the browser's time zone; `lines` is edited in a text area, which keeps line breaks. */
   readonly kind?: 'time' | 'lines';
 }
 
@@ -35,6 +35,12 @@ export interface FieldSpec {
 export interface ShownRecipient {
   readonly command: string;
   readonly row: Row;
+}
+
+export interface TaskResult {
+  readonly rows: readonly Row[];
+  /** The command's last lines of progress, and its warnings. */
+  readonly lines: readonly string[];
 }
 
 export interface Task {
@@ -57,8 +63,10 @@ export interface Task {
   /** The text of the dialog's button. The default is Save. */
   readonly submit?: string;
   readonly isDestructive?: boolean;
+  /** Says what is wrong with a combination of fields. */
+  readonly check?: (typed: Typed) => string | undefined;
   /** Shown on success. `row`: the first that the command returned, or an empty one. */
-  readonly done: string | ((row: Row) => string);
+  readonly done: string | ((row: Row, result: TaskResult) => string);
   /** For a command that returns a test result: the reason why `row` is a failure, if it is one. */
   readonly failure?: (row: Row) => string | undefined;
   /** The page to open on success. */

@@ -26,3 +26,16 @@ test('console: tracking: events of several messages: the newest message first, w
     ['4: RECEIVE', '3: REJECT', '2: DELIVER', '1: SEND,FAIL'],
   );
 });
+
+test('console: tracking: a release reaches a user, a group and another server: only the last counts as sent', () => {
+  const viaTeam = { ...event('2', 'DELIVER', 'member'), Detail: 'addressed to team' };
+  const messages = messagesIn([
+    ...['QUARANTINE', 'QUEUE', 'DELIVER', 'SEND'].map((kind) => event('1', kind, 'anna')),
+    ...[event('2', 'QUARANTINE', 'team'), viaTeam, event('2', 'SEND', 'team')],
+    ...['QUARANTINE', 'QUEUE', 'SEND'].map((kind) => event('3', kind, 'far')),
+  ]);
+  assert.deepEqual(
+    messages.map(({ outcomes, events }) => `${outcomes.join()}: ${String(events.at(-1)?.['EventId'])}`),
+    ['SEND: SEND', 'DELIVER: Passed on', 'DELIVER: Passed on'],
+  );
+});

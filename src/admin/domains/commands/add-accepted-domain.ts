@@ -1,5 +1,6 @@
 /** Add-AcceptedDomain: starts accepting mail for a domain. */
 import { z } from 'zod';
+import { canonicalDomain } from '../../../mail/address.ts';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
 import { domainType } from '../../mailflow/mailflow-parameters.ts';
@@ -20,10 +21,12 @@ export const addAcceptedDomain = declareCommand({
   examples: [{ line: 'Add-AcceptedDomain example.org', what: 'Accepts mail for this domain too.' }],
   handler: async (context, { DomainName: written, DomainType: type }) => {
     const domain = written.replace(/\.$/, '');
-    if (context.acceptedDomains.length >= adminLimits.acceptedDomains)
+    const isKnown = context.acceptedDomains.some((each) => canonicalDomain(each) === canonicalDomain(domain));
+    if (!isKnown && context.acceptedDomains.length >= adminLimits.acceptedDomains)
       throw domainRefused(domain, 'accept', `the limit of ${adminLimits.acceptedDomains} domains is reached`);
     // Do this even if this host already has the domain: an earlier command may have been interrupted.
     await changeDomains(context, await describedDomains(context), { what: 'add', domain });
     if (type !== undefined) await setDomainType(context, domain, type);
+    if (isKnown) context.reportProgress(`Warning: ${domain} was already an accepted domain`);
   },
 });

@@ -8,13 +8,16 @@ import { listEach } from '../../each-storage-group.ts';
 import { quarantineGroups } from '../../hosting/quarantine-mailboxes.ts';
 import { name } from '../../parameters/schemas.ts';
 import { logResultSize, olderNotShown, periodBound, periodOf } from '../../parameters/search-parameters.ts';
+import { groupsOfUsers } from '../../recipients/access/groups-of-users.ts';
 import { findQuarantined, quarantineColumns, quarantineIdentity, quarantineRows } from '../quarantined-messages.ts';
 
 const parameters = () =>
   z.strictObject({
     Identity: quarantineIdentity.optional(),
     SenderAddress: name('Only messages whose envelope sender contains this text.').optional(),
-    RecipientAddress: name('Only messages for a recipient whose primary address contains this text.').optional(),
+    RecipientAddress: name(
+      "Only messages for a recipient whose primary address contains this text, or for this user's groups.",
+    ).optional(),
     Subject: name('Only messages whose subject contains this text.').optional(),
     MessageId: name('Only messages whose Message-ID contains this text.').optional(),
     Type: z.enum(quarantineTypes).describe('Only messages that are held for this cause.').optional(),
@@ -39,7 +42,7 @@ export const getQuarantineMessage = declareCommand({
   ],
   handler: async (context, given) => {
     const { Identity: id, ResultSize: limit } = given;
-    const select = selector(context, given);
+    const select = await selector(context, given);
     if (id !== undefined) return await select([(await findQuarantined(context, id)).message]);
     const rows = await listEach(context, await quarantineGroups(context), async (group) => {
       const mailboxes = await context.askActiveCopy(group.name, quarantineMethods.mailboxes, undefined);
@@ -68,8 +71,10 @@ async function* pagesOf(context: AdminContext, storageGroup: string, guid: strin
 }
 
 /** The recipients are compared last, because their present addresses cost requests. */
-function selector(context: AdminContext, given: Given) {
+async function selector(context: AdminContext, given: Given) {
   const { startMs = 0, endMs = Infinity } = periodOf(given.StartReceivedDate, given.EndReceivedDate);
+  const { RecipientAddress: recipient } = given;
+  const groups = await groupsOfUsers(context, recipient === undefined ? [] : [recipient]);
   const has = (text: string, wanted = ''): boolean => text.toLowerCase().includes(wanted.toLowerCase());
   const matches = ({ sender, subject, messageId, type, acceptedMs }: QuarantinedMessage): boolean =>
     has(sender, given.SenderAddress) &&
@@ -80,6 +85,6 @@ function selector(context: AdminContext, given: Given) {
     acceptedMs <= endMs;
   return async (messages: readonly QuarantinedMessage[]) =>
     (await quarantineRows(context, messages.filter(matches))).filter((row) =>
-      row.RecipientAddress.some((address) => has(address, given.RecipientAddress)),
+      row.RecipientAddress.some((address) => has(address, recipient) || groups.includes(address)),
     );
 }

@@ -1,9 +1,7 @@
 /** The rights to open and send that a user has as a member of groups. */
 import type { AccessEntry } from '../../../copy-api/accounts/review-methods.ts';
-import { referenceMethods, walkMemberships } from '../../../copy-api/recipients/reference-methods.ts';
 import type { AdminContext } from '../../context.ts';
-import { orUndefinedOnProblem } from '../../each-storage-group.ts';
-import { storageGroupsOf } from '../../objects.ts';
+import { membershipsOf } from './groups-of-users.ts';
 
 /** `grantsTo` lists the rights that were granted to one GUID. */
 export async function rightsThroughGroups(
@@ -11,13 +9,8 @@ export async function rightsThroughGroups(
   userGuid: string,
   grantsTo: (guid: string) => Promise<readonly AccessEntry[]>,
 ): Promise<readonly AccessEntry[]> {
-  const document = await context.register();
-  const sources = storageGroupsOf(document).map(({ name }) => ({
-    storageGroup: name,
-    ask: (some: readonly string[]) => orUndefinedOnProblem(context.askActiveCopy(name, referenceMethods.parents, some)),
-  }));
   const entries: AccessEntry[] = [];
-  for (const [guid, [first]] of (await walkMemberships(sources, [userGuid])).paths) {
+  for (const [guid, [first]] of (await membershipsOf(context, [userGuid])).paths) {
     for (const entry of await grantsTo(guid)) {
       const details = [entry.details ?? [], `as a member of ${first?.address}`].flat().join(', ');
       entries.push(entry.type === 'DelegatedRule' ? entry : { ...entry, throughGroup: first?.address, details });

@@ -4,20 +4,26 @@
  */
 
 import { z } from 'zod';
-import { Problem } from '../../../base/problem.ts';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { isProblem, Problem } from '../../../base/problem.ts';
+import { MINUTE_MS } from '../../../base/units.ts';
 import { requireArchive } from '../../../cluster/register/archive-record.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { anyNode } from '../../archive/store-check.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { askEach } from '../../each-storage-group.ts';
-import { formatPosition, hostNamed, isCalled, storageGroupsOf } from '../../objects.ts';
-import { flag, lineOfText, name } from '../../parameters/schemas.ts';
+import { formatPosition, hostNamed, isCalled, isoTime, storageGroupsOf } from '../../objects.ts';
+import { parseTime } from '../../parameters/quantities.ts';
+import { flag, lineOfText, name, TIME_FORMAT } from '../../parameters/schemas.ts';
 import { transferMethods } from '../../transfer-methods.ts';
 import { type FoundMailbox, findMailbox } from '../mailboxes.ts';
 import { warnOfErasure } from '../removal/erase-mailbox.ts';
 import { moveSourcesIn } from '../removal/removed-mailboxes.ts';
 
 const PATH_CHARACTERS = 1_000;
+/** How far the administrator's clock may be ahead of the host's. */
+const CLOCK_TOLERANCE_MS = MINUTE_MS;
 
 export const restoreMailbox = declareCommand({
   name: 'Restore-Mailbox',
@@ -32,9 +38,14 @@ export const restoreMailbox = declareCommand({
         .describe("The backup folder, as passed to Backup-StorageGroup. Default: the cluster's archive.")
         .optional(),
       RestorePoint: lineOfText(100)
-        .min(1, 'it is empty')
+        .refine(
+          (text) => /^\d+(:\d+)?$/.test(text) || parseTime(text) !== undefined,
+          "a time with its zone such as '2026-11-22 14:30+01:00', or a position such as 2:117 is expected",
+        )
+        .meta({ format: TIME_FORMAT })
         .describe('The point to restore to: a time such as 2026-11-22T14:30:00Z, or a position such as 2:117.')
         .optional(),
+      Folder: name('Restores only this mail folder and its subfolders, by its name at that time.').optional(),
       SourceMailbox: name(
         'Another mailbox of the backup to restore from: its mail address at that time, or its GUID.',
       ).optional(),
@@ -60,8 +71,9 @@ export const restoreMailbox = declareCommand({
     { name: 'AlreadyThere', type: 'number', description: 'Those that the mailbox already had.' },
     { name: 'InBackup', type: 'number', description: 'All that the mailbox has in the backup.' },
     { name: 'Position', type: 'text', description: 'The last record of the backup that was used.' },
+    { name: 'AsOf', type: 'time', description: 'The time whose state was restored; null if it is not known.' },
   ],
-  table: ['Identity', 'Restored', 'AlreadyThere', 'Position'],
+  table: ['Identity', 'Restored', 'AlreadyThere', 'AsOf', 'Position'],
   examples: [
     { line: 'Restore-Mailbox anna@example.test /backup', what: 'Restores the missing messages.' },
     {
@@ -80,14 +92,18 @@ export const restoreMailbox = declareCommand({
       RestorePoint: until = null,
       TargetFolder: targetFolder = null,
     } = parameters;
-    if (path === null) requireArchive(await context.register(), `restore ${identity} without -Path`);
+    const { Folder: folder } = parameters;
+    const document = await context.register();
+    if (path === null) requireArchive(document, `restore ${identity} without -Path`);
+    if (folder !== undefined) mustWriteLevel(document, neededLevel.folderRestore, 'Cannot restore a single folder');
+    refuseFuture(until);
     const from = await sourceGroupOf(context, parameters.SourceStorageGroup, path);
-    const found = await findMailbox(context, identity);
+    const found = await findTarget(context, identity);
     const { address, guid } = found.mailbox;
     const { SourceMailbox: named } = parameters;
     const source = named === undefined ? { source: address, sourceGuid: guid } : { source: named };
     const elsewhere = from.sourceGroup === undefined ? { otherGroups: await otherGroupsOf(context, found) } : from;
-    const target = { address, guid, targetFolder };
+    const target = { address, guid, targetFolder, ...(folder !== undefined && { folder }) };
     const skipsPurged = !parameters.IncludePurged;
     const order = { storageGroup: found.group.name, path, until, ...source, ...target, ...elsewhere, skipsPurged };
     // Only the nodes have to reach the archive.
@@ -95,12 +111,14 @@ export const restoreMailbox = declareCommand({
     const host = await (wantsNode
       ? anyNode(context, `Cannot restore ${identity}`)
       : hostNamed(context, parameters.Server));
-    const { restored, alreadyThere, inBackup, lsn, sourceGuid } = await context.askHost(
-      host,
-      transferMethods.restoreMailbox,
-      order,
-      (line) => context.reportProgress(line),
-    );
+    const {
+      restored,
+      alreadyThere,
+      inBackup,
+      lsn,
+      sourceGuid,
+      asOfMs = null,
+    } = await context.askHost(host, transferMethods.restoreMailbox, order, (line) => context.reportProgress(line));
     if (sourceGuid !== guid) await warnOfErasure(context, sourceGuid, address);
     return [
       {
@@ -109,10 +127,28 @@ export const restoreMailbox = declareCommand({
         AlreadyThere: alreadyThere,
         InBackup: inBackup,
         Position: formatPosition(lsn),
+        AsOf: isoTime(asOfMs),
       },
     ];
   },
 });
+
+/** A backup would give its latest state, and a mistyped date would go unnoticed. */
+function refuseFuture(point: string | null): void {
+  if ((parseTime(point ?? '') ?? 0) <= Date.now() + CLOCK_TOLERANCE_MS) return;
+  throw new Problem('ParameterInvalid', `Cannot restore to ${point}: that is in the future. Choose an earlier time.`);
+}
+
+async function findTarget(context: AdminContext, identity: string): Promise<FoundMailbox> {
+  try {
+    return await findMailbox(context, identity);
+  } catch (error) {
+    if (!isProblem(error, 'MailboxNotFound')) throw error;
+    const next =
+      'If the user was deleted in the last 30 days, run Connect-Mailbox first. Otherwise create a mailbox, and name the former one with -SourceMailbox';
+    throw new Problem('MailboxNotFound', `Cannot restore into ${identity}: there is no such mailbox. ${next}.`);
+  }
+}
 
 /** The other storage groups. Those that the mailbox is known to have left come first. */
 async function otherGroupsOf(context: AdminContext, { group, mailbox }: FoundMailbox): Promise<string[]> {

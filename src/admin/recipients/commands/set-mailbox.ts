@@ -16,7 +16,7 @@ import {
   nothingGiven,
   settingParameters,
 } from '../../parameters/setting-parameters.ts';
-import { warnOfJournal } from '../../policy-storage/named-recipients.ts';
+import { checkJournalLimits, warnOfJournal } from '../../policy-storage/named-recipients.ts';
 import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
 import { endSendAs } from '../access/send-as-rights.ts';
 import { sendOnBehalfParameters, sendOnBehalfPart } from '../access/send-on-behalf.ts';
@@ -29,6 +29,16 @@ import { confirmForwarding, recipientsNamed } from '../members-and-forwarding.ts
 import { bindPostmaster } from '../postmaster.ts';
 import { refuseShortPassword } from '../sign-in/minimum-length.ts';
 import { refuseHash } from '../user-lists/listed-password.ts';
+
+/** The parameters that decide how much mail a mailbox takes, and how long it keeps it. */
+const MAIL_LIMITS = [
+  'AgeLimitForTrash',
+  'AgeLimitForJunk',
+  'AgeLimitForAllMail',
+  'RetainDeletedItemsFor',
+  'ProhibitSendReceiveQuota',
+  'MessageLimit',
+];
 
 export const setMailbox = declareCommand({
   name: 'Set-Mailbox',
@@ -136,6 +146,10 @@ export const setMailbox = declareCommand({
       names: names && (await namesPart(context, found, names)),
       ...account,
     };
+    const limitsMail = Object.entries<unknown>(given).some(([name, value]) =>
+      name === 'LitigationHoldEnabled' ? value === false : MAIL_LIMITS.includes(name) && value !== undefined,
+    );
+    if (limitsMail || forwarding !== undefined) await checkJournalLimits(context, role, found.mailbox);
     const ageWarning = await conversionWarning(context, found, given.Type, givenSettings(mailboxSettings, given));
     const changed = await applyChange(context, found, parts);
     if (ageWarning !== undefined) context.reportProgress(ageWarning);
@@ -145,7 +159,7 @@ export const setMailbox = declareCommand({
         context.reportProgress(`Warning: sending on behalf of ${address} has ended, because it is no longer shared`);
     }
     await warnOfNewCustomer(context, address, changed.mailbox.address);
-    if (forwarding?.to || given.Type !== undefined) await warnOfJournal(context, changed.mailbox);
+    if (limitsMail || forwarding?.to || given.Type !== undefined) await warnOfJournal(context, changed.mailbox);
     if (forwarding !== undefined) await confirmForwarding(context, changed, forwarding);
     if (Object.keys(account).length > 0) await warnOfRemainingAccess(context, changed, accessAfter.accountChange);
     else if (forwarding?.to === null) await warnOfRemainingAccess(context, changed, accessAfter.forwardingRemoval);

@@ -1,6 +1,7 @@
 /** The filters that Get-RecoverableItems and Restore-RecoverableItems share, and the search that applies them. */
 import type { ResponseOf } from '../../../base/wire/method.ts';
 import { messageMethods } from '../../../copy-api/mailboxes/message-methods.ts';
+import { isInFolder } from '../../../mail/mailbox-name.ts';
 import { senderFilter } from '../../../mail/search/sender-filter.ts';
 import type { AdminContext } from '../../context.ts';
 import { name } from '../../parameters/schemas.ts';
@@ -31,7 +32,7 @@ const folded = (text: string): string => text.normalize('NFC').toLowerCase();
 export function itemTest(filter: Filter): Test | undefined {
   const { Folder: folder, From: from, Subject: subject } = filter;
   const tests = [
-    folder === undefined ? undefined : inFolder(folded(folder).replace(/\/$/, '')),
+    folder === undefined ? undefined : inFolder(folder),
     from === undefined ? undefined : sentBy(senderFilter(from)),
     subject === undefined ? undefined : (item: ListedItem) => folded(item.shown.subject).includes(folded(subject)),
     within(filter.DeletedAfter, filter.DeletedBefore, 'removedMs'),
@@ -41,10 +42,7 @@ export function itemTest(filter: Filter): Test | undefined {
 }
 
 function inFolder(folder: string): Test {
-  return ({ folderName, kind }) => {
-    const separator = kind === undefined ? '/' : '\\';
-    return `${folded(folderName)}${separator}`.startsWith(`${folder}${separator}`);
-  };
+  return ({ folderName, kind }) => isInFolder(folderName, folder, kind === undefined ? '/' : '\\');
 }
 
 function sentBy(isWanted: (address: string) => boolean): Test {

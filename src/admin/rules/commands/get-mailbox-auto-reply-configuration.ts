@@ -5,6 +5,7 @@ import { declareCommand } from '../../command.ts';
 import { isoTime } from '../../objects.ts';
 import { mailboxIdentity } from '../../parameters/schemas.ts';
 import { findMailbox } from '../../recipients/mailboxes.ts';
+import { whyWithheld } from '../withheld-replies.ts';
 
 export const getMailboxAutoReplyConfiguration = declareCommand({
   name: 'Get-MailboxAutoReplyConfiguration',
@@ -17,6 +18,7 @@ export const getMailboxAutoReplyConfiguration = declareCommand({
   columns: [
     { name: 'Identity', type: 'text', description: 'The address of the mailbox.' },
     { name: 'AutoReplyState', type: 'text', description: 'Disabled, Enabled, or Scheduled: between the two times.' },
+    { name: 'Withheld', type: 'text', description: 'Why none is sent although they are on; otherwise null.' },
     { name: 'StartTime', type: 'time', description: 'When scheduled replies start.' },
     { name: 'EndTime', type: 'time', description: 'When they end.' },
     { name: 'Subject', type: 'text', description: 'The subject of the replies; empty: that of the message.' },
@@ -38,6 +40,7 @@ export const getMailboxAutoReplyConfiguration = declareCommand({
       {
         Identity: mailbox.address,
         AutoReplyState: isOn ? whenOn : 'Disabled',
+        Withheld: (isOn && whyWithheld(mailbox)) || null,
         StartTime: fromMs === null ? null : isoTime(fromMs),
         EndTime: untilMs === null ? null : isoTime(untilMs),
         Subject: subject,

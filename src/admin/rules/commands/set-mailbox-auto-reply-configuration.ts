@@ -9,12 +9,14 @@ import { type Absence, NEUTRAL_REPLY, simpleRuleLimits } from '../../../mail/sie
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { parseDay, parseTime } from '../../parameters/quantities.ts';
-import { lineOfText, mailboxIdentity } from '../../parameters/schemas.ts';
+import { lineOfText, mailboxIdentity, TIME_FORMAT } from '../../parameters/schemas.ts';
 import { printable } from '../../recipients/access/access-rows.ts';
 import { accessAfter, warnOfRemainingAccess } from '../../recipients/access/remaining-access.ts';
 import { findMailbox } from '../../recipients/mailboxes.ts';
+import { whyWithheld } from '../withheld-replies.ts';
 
-const TIME_FORMS = "a time with its zone such as '2026-12-24 18:00+01:00', or a day in UTC";
+const TIME_FORMS = "a time with its zone such as '2026-12-24 18:00+01:00', a day in UTC, or none";
+
 export const setMailboxAutoReplyConfiguration = declareCommand({
   name: 'Set-MailboxAutoReplyConfiguration',
   synopsis: "Turns a mailbox's automatic replies (out of office, absence note) on or off.",
@@ -57,10 +59,12 @@ export const setMailboxAutoReplyConfiguration = declareCommand({
       (await context.askActiveCopy(group.name, ruleMethods.simpleRules, { address })).rules.absence;
     const before = await read();
     const wanted = { fromMs: timeOf(given.StartTime, 0), untilMs: timeOf(given.EndTime, DAY_MS) };
-    const hasTimes = (wanted.fromMs ?? wanted.untilMs) !== undefined;
+    const hasTimes = typeof (wanted.fromMs ?? wanted.untilMs) === 'number';
+    const { fromMs = before.fromMs, untilMs = before.untilMs } = wanted;
+    const withheld = whyWithheld(mailbox);
+    if (withheld !== undefined && state !== undefined && state !== 'Disabled') throw invalid(withheld);
     if (state === 'Enabled' && hasTimes) throw invalid('Enabled has no times. Give -AutoReplyState Scheduled');
-    if (state === 'Scheduled' && !hasTimes && (before.fromMs ?? before.untilMs) === null)
-      throw invalid('Scheduled needs -StartTime or -EndTime');
+    if (state === 'Scheduled' && (fromMs ?? untilMs) === null) throw invalid('Scheduled needs -StartTime or -EndTime');
     const absence = {
       ...(state === 'Enabled' ? { fromMs: null, untilMs: null } : wanted),
       isOn: state && state !== 'Disabled',
@@ -70,6 +74,7 @@ export const setMailboxAutoReplyConfiguration = declareCommand({
       answersOthers: audience && audience === 'All',
     };
     await context.askActiveCopy(group.name, ruleMethods.setSimpleRules, { address, absence });
+    if (withheld !== undefined && state === undefined) context.reportProgress(`Warning: ${withheld}`);
     if (state === 'Disabled') await warnOfRemainingAccess(context, { group, mailbox }, accessAfter.replyRemoval);
     else if (absence.isOn && !before.isOn && (given.InternalMessage ?? given.ExternalMessage) !== undefined)
       warnOfEarlierText(context, await read(), absence);
@@ -95,14 +100,16 @@ function note(description: string) {
 
 function time(description: string) {
   return lineOfText(40)
-    .refine((text) => (timeOf(text, 0) ?? -1) >= 0, `${TIME_FORMS} is expected`)
+    .refine((text) => text === 'none' || (timeOf(text, 0) ?? -1) >= 0, `${TIME_FORMS} is expected`)
+    .meta({ format: TIME_FORMAT })
     .describe(`${description}: ${TIME_FORMS}.`)
     .optional();
 }
 
 /** `intoDayMs` is added to the start of a day that is given without a time. */
-function timeOf(text: string | undefined, intoDayMs: number): number | undefined {
+function timeOf(text: string | undefined, intoDayMs: number): number | null | undefined {
   if (text === undefined) return undefined;
+  if (text === 'none') return null;
   const dayMs = parseDay(text);
   return dayMs === undefined ? parseTime(text) : dayMs + intoDayMs;
 }

@@ -47,6 +47,8 @@ export interface CopyFetch {
 export interface FetchedCopy {
   /** The last record of the fetched log. */
   readonly lsn: number;
+  /** When that record reached the archive. */
+  readonly sentMs: number;
   /** The highest record in the archive, of any branch. Clients may have seen that much, and a little more. */
   readonly archiveEndLsn: number;
   /** The branch of the fetched copy, and the archive's newest branch. */
@@ -118,7 +120,8 @@ async function fetchFromBranch(
     }
     try {
       const files = await carryOut(plan, reader, disk, order);
-      return { lsn: plan.lsn, archiveEndLsn, base: plan.base, files, shortfall, damage: reader.damage };
+      const sentMs = plan.steps.at(-1)?.batch.sentMs ?? plan.base.takenMs;
+      return { lsn: plan.lsn, sentMs, archiveEndLsn, base: plan.base, files, shortfall, damage: reader.damage };
     } catch (error) {
       // Each round rules out one more damaged object, so the loop ends.
       if (!isProblem(error, 'ArchiveDamaged')) throw error;

@@ -6,7 +6,6 @@ import type { Given } from '../command-line.ts';
 import { textOf } from '../labels.ts';
 import { Field } from '../parts/field.tsx';
 import { ListPanel, Rows } from '../parts/list.tsx';
-import { inUtc } from '../parts/log-search.tsx';
 import { Progress } from '../parts/notices.tsx';
 import { type PageProps, TaskButton } from '../parts/page.tsx';
 import { type Query, useQuery } from '../query.ts';
@@ -16,7 +15,6 @@ import type { FieldSpec, Task } from '../task.ts';
 import { givenOf } from '../task-input.ts';
 
 const COMMAND = 'Search-Mailbox';
-const PERIOD = ['Start', 'End'];
 
 const fields: readonly FieldSpec[] = [
   { name: 'From', label: 'Sender address or domain' },
@@ -26,8 +24,8 @@ const fields: readonly FieldSpec[] = [
   { name: 'Text', label: 'Text contains' },
   { name: 'Identity', label: 'Mailbox (empty for all)', suggests: 'users' },
   { name: 'Mailboxes', label: 'Further mailboxes' },
-  { name: 'Start', label: 'Received from' },
-  { name: 'End', label: 'Received until' },
+  { name: 'Start', label: 'Received from', kind: 'time' },
+  { name: 'End', label: 'Received until', kind: 'time' },
 ];
 
 export function MailSearchPage({ query: initial }: PageProps) {
@@ -64,7 +62,7 @@ function SearchForm({ initial, onSearch }: { initial: Typed; onSearch: (given: G
   const [typed, setTyped] = useState<Typed>(Object.fromEntries(shown.map(({ name }) => [name, initial[name] ?? ''])));
   const submit = (event: Event): void => {
     event.preventDefault();
-    onSearch({ ...givenOf(properties, typed), ...inUtc(typed, PERIOD) });
+    onSearch(givenOf(properties, typed));
   };
   return (
     <form class="panel filter" aria-label="Criteria" onSubmit={submit}>
@@ -72,7 +70,7 @@ function SearchForm({ initial, onSearch }: { initial: Typed; onSearch: (given: G
         <Field
           key={field.name}
           {...field}
-          property={PERIOD.includes(field.name) ? { format: 'local-time' } : (properties[field.name] ?? {})}
+          property={properties[field.name] ?? {}}
           value={typed[field.name] ?? ''}
           onType={(value) => setTyped((now) => ({ ...now, [field.name]: value }))}
         />

@@ -4,6 +4,7 @@ import type { Row } from '../../../admin/command.ts';
 import { CommandLine } from '../../parts/copy.tsx';
 import { Facts, Fault, Loading, PageHead, Panel } from '../../parts/layout.tsx';
 import { commandLine } from '../command-line.ts';
+import { sentence } from '../format.ts';
 import { shownValue, textOf } from '../labels.ts';
 import { FormLink } from '../parts/advice.tsx';
 import { List } from '../parts/list.tsx';
@@ -21,6 +22,7 @@ import {
   revokeAccess,
   revokeAppPassword,
 } from '../tasks/access.ts';
+import { restoreToTime } from '../tasks/recovery.ts';
 import {
   deleteUser,
   editAutoReply,
@@ -29,7 +31,6 @@ import {
   editSentCopies,
   grantSendOnBehalf,
   lockUser,
-  recoverMail,
   renameUser,
   resetPassword,
   revokeSendOnBehalf,
@@ -125,7 +126,13 @@ function AutoReply({ user }: { user: Row }) {
   // A script from a mail program can send replies while this state is Disabled.
   const script = textOf(current['OtherScript']);
   const before = script === '' ? {} : { "User's own script": script };
-  return <SettingsPanel title="Automatic replies" task={editAutoReply(current)} before={before} />;
+  const withheld = textOf(current['Withheld']);
+  const task = editAutoReply(current);
+  return (
+    <SettingsPanel title="Automatic replies" task={task} before={before}>
+      {withheld !== '' && <p class="notice weak">{sentence(withheld)}</p>}
+    </SettingsPanel>
+  );
 }
 
 function Protocols({ user }: { user: Row }) {
@@ -195,7 +202,10 @@ function Related({ user }: { user: Row }) {
     ['Get-MessageTrackingLog', 'Sent mail', addressOf('tracking', '', { Sender: address })],
     ['Get-SenderFilterEntry', 'Blocked senders', addressOf('policy', address)],
     ['Search-AdminAuditLog', 'Changes to this user', addressOf('audit', '', { ObjectIds: address })],
+    ['Restore-RecoverableItems', 'Recover deleted mail', addressOf('recover', address)],
   ] as const;
+  const isOff = !mayRun(session, 'Restore-Mailbox');
+  const archive = useQuery('Get-Archive', { Identity: user['StorageGroup'] }, { isOff }).answer?.rows[0];
   return (
     <Panel title="More">
       <div class="actions inset">
@@ -206,7 +216,7 @@ function Related({ user }: { user: Row }) {
               {title}
             </a>
           ))}
-        <TaskButton task={recoverMail(user)} />
+        <TaskButton task={restoreToTime(user, archive)} />
         <TaskButton task={convertMailbox(user)} />
         {['Import', 'Export', 'Move'].map((verb) => (
           <FormLink key={verb} command={`${verb}-Mailbox`} typed={{ Identity: address }}>

@@ -80,7 +80,9 @@ export function UsersPage(props: PageProps) {
 }
 
 export function lastLogin(user: Row): string {
-  return shownValue(user['LastLogonTime'], 'time') || 'None recorded';
+  const [time, by] = [shownValue(user['LastLogonTime'], 'time'), textOf(user['LastLoggedOnUserAccount'])];
+  if (time === '') return 'None recorded';
+  return by === '' || by === user['PrimarySmtpAddress'] ? time : `${time} by ${by}`;
 }
 
 /** `user`: a row of Get-MailboxStatistics. */

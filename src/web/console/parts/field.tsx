@@ -86,7 +86,7 @@ function Input(props: InputProps) {
     <>
       <input
         {...common}
-        {...(property.format === 'local-time' ? { type: 'datetime-local' } : { type: 'text' })}
+        {...(props.kind === 'time' ? { type: 'datetime-local' } : { type: 'text' })}
         autoComplete="off"
         autoCapitalize="none"
         spellcheck={false}

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 import type { Given } from '../command-line.ts';
 import { type Query, useQuery } from '../query.ts';
-import { addressOf, type Route, type Typed } from '../route.ts';
+import { addressOf, type Route } from '../route.ts';
 import { commandCalled, useSession } from '../session.ts';
 import type { FieldSpec } from '../task.ts';
 import { givenOf } from '../task-input.ts';
@@ -13,29 +13,35 @@ export interface LogSpec {
   readonly fields: readonly FieldSpec[];
   /** The parameters for the start and the end of the period. */
   readonly period: readonly [string, string];
+  /** The default is From and Until. */
+  readonly periodLabels?: readonly [string, string];
 }
 
 /** Returns the form, and the query that it has last submitted. */
-export function useLogSearch({ command, fields, period }: LogSpec, place: Route) {
+export function useLogSearch(
+  { command, fields, period, periodLabels = ['From', 'Until'] }: LogSpec,
+  place: Route,
+  fixed: Given = {},
+) {
   const session = useSession();
   const properties = commandCalled(session, command)?.parameters.properties ?? {};
   const [typed, setTyped] = useState(place.query);
   const [asked, setAsked] = useState(place.query);
-  const query: Query = useQuery(command, { ...givenOf(properties, asked), ...inUtc(asked, period) });
+  const query: Query = useQuery(command, { ...givenOf(properties, asked), ...fixed });
   const submit = (event: Event): void => {
     event.preventDefault();
-    history.replaceState(null, '', addressOf(place.page, '', typed));
+    history.replaceState(null, '', addressOf(place.page, place.detail, typed));
     setAsked(typed);
     session.refresh();
   };
-  const times = period.map((name, index) => ({ name, label: index === 0 ? 'From' : 'Until' }));
+  const times = period.map((name, index) => ({ name, label: periodLabels[index] ?? name, kind: 'time' as const }));
   const form = (
     <form class="panel filter" aria-label="Filter" onSubmit={submit}>
       {[...fields, ...times].map((field) => (
         <Field
           key={field.name}
           {...field}
-          property={period.includes(field.name) ? { format: 'local-time' } : (properties[field.name] ?? {})}
+          property={properties[field.name] ?? {}}
           unset="Any"
           value={typed[field.name] ?? ''}
           onType={(value) => setTyped((now) => ({ ...now, [field.name]: value }))}
@@ -45,14 +51,4 @@ export function useLogSearch({ command, fields, period }: LogSpec, place: Route)
     </form>
   );
   return { form, query };
-}
-
-/** The fields hold the browser's local time. A time that cannot be read is left for the server to reject. */
-export function inUtc(typed: Typed, names: readonly string[]): Given {
-  return Object.fromEntries(
-    names.flatMap((name) => {
-      const text = typed[name] ?? '';
-      return Number.isNaN(Date.parse(text)) ? [] : [[name, new Date(text).toISOString()]];
-    }),
-  );
 }

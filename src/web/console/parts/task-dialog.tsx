@@ -4,6 +4,7 @@
  */
 import type { ComponentChild } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { Row } from '../../../admin/command.ts';
 import { CommandLine } from '../../parts/copy.tsx';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Fault } from '../../parts/layout.tsx';
@@ -14,7 +15,7 @@ import type { Typed } from '../route.ts';
 import { type Command, errorMessageOf } from '../server.ts';
 import { commandCalled, useSession } from '../session.ts';
 import type { FieldSpec, Task } from '../task.ts';
-import { changesOf, currentText, givenOf } from '../task-input.ts';
+import { changesOf, currentText, faultIn, givenOf, rebased } from '../task-input.ts';
 import { Field } from './field.tsx';
 import { Progress, Warnings } from './notices.tsx';
 import type { Level } from './status.tsx';
@@ -55,17 +56,25 @@ export function TaskDialog(props: DialogProps) {
 }
 
 function TaskForm(props: DialogProps & { command: Command }) {
-  const { task, command, onClose } = props;
+  const { command, onClose } = props;
+  const [task, setTask] = useState(props.task);
   const { properties } = command.parameters;
   const [typed, setTyped] = useState<Typed>(task.initial ?? {});
   const [fileNames, setFileNames] = useState<Typed>({});
   const changes = changesOf(task, properties, typed);
   const given = { ...task.fixed, ...changes };
   const line = commandLine(command.name, { ...given, ...givenOf(properties, fileNames) }, properties);
-  const { cautions, isConfirming, fault, progress, run } = useRun(props, given, line);
+  const rebase = (now: Row): void => {
+    const next = rebased(task, properties, typed, now);
+    setTask(next.task);
+    setTyped(next.typed);
+  };
+  const { cautions, isConfirming, fault, fail, progress, run } = useRun({ ...props, task, rebase }, given, line);
   const submit = (event: Event): void => {
     event.preventDefault();
-    if (task.current !== undefined && Object.keys(changes).length === 0) onClose();
+    const wrong = faultIn(task, typed);
+    if (wrong !== undefined) fail(wrong);
+    else if (task.current !== undefined && Object.keys(changes).length === 0) onClose();
     else if (progress === undefined) void run();
   };
   const hasFields = (task.fields ?? []).length > 0;
@@ -133,8 +142,17 @@ function fieldOf(task: Task, command: Command, field: FieldSpec, typed: string |
   return { ...field, label, isRequired, property, unset, value: typed ?? first };
 }
 
+interface RunProps extends DialogProps {
+  readonly command: Command;
+  /** Called with the object as another administrator has left it. */
+  readonly rebase: (now: Row) => void;
+}
+
+/** A command's last lines say what it has done. */
+const KEPT_LINES = 10;
+
 /** `progress` is undefined while nothing runs. */
-function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Command }, given: Given, line: string) {
+function useRun({ task, command, onEnd, onClose, rebase }: RunProps, given: Given, line: string) {
   const { server } = useSession();
   const [cautions, setCautions] = useState<readonly string[]>([]);
   const [fault, setFault] = useState('');
@@ -153,7 +171,10 @@ function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Comm
     const isComplete = (command.parameters.required ?? []).every((name) => Object.hasOwn(given, name));
     // An edit has no consequence until a field is changed.
     if (hasForce && isComplete && task.current === undefined)
-      ask().then(setCautions, (error: unknown) => setFault(errorMessageOf(error)));
+      ask().then(
+        ({ lines }) => setCautions(lines),
+        (error: unknown) => setFault(errorMessageOf(error)),
+      );
   }, []);
   const fail = (text: string): void =>
     isOpen.current ? setFault(text) : onEnd({ level: 'bad', lines: [text], commandLine: line });
@@ -163,18 +184,24 @@ function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Comm
     try {
       const stale = await whyStale(server, task);
       if (stale !== undefined) return fail(stale);
-      const now = await ask();
-      if (now.some((caution) => !cautions.includes(caution))) {
+      const { lines: now, changed } = await ask();
+      if (changed !== undefined) rebase(changed);
+      if (changed !== undefined || now.some((caution) => !cautions.includes(caution))) {
         setIsConfirming(true);
         if (isOpen.current) return setCautions(now);
         return onEnd({ level: 'weak', lines: ['Nothing was changed: this needs confirmation.'], commandLine: line });
       }
       const parameters = hasForce ? { ...given, Force: true } : given;
-      const { rows, warnings = [] } = await server.run(command.name, parameters, { onProgress: setProgress });
+      let said: readonly string[] = [];
+      const onProgress = (text: string): void => {
+        said = [...said, text].slice(-KEPT_LINES);
+        setProgress(text);
+      };
+      const { rows, warnings = [] } = await server.run(command.name, parameters, { onProgress });
       const row = rows[0] ?? {};
       const failure = task.failure?.(row);
       if (failure !== undefined) return fail(failure);
-      const done = typeof task.done === 'string' ? task.done : task.done(row);
+      const done = typeof task.done === 'string' ? task.done : task.done(row, { rows, lines: [...said, ...warnings] });
       const next = isOpen.current ? task.next?.(given, row) : undefined;
       if (isOpen.current) onClose();
       onEnd({ level: warnings.length > 0 ? 'weak' : 'good', lines: [done, ...warnings], commandLine: line, next });
@@ -184,5 +211,5 @@ function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Comm
       setProgress(undefined);
     }
   };
-  return { cautions, isConfirming, fault, progress, run };
+  return { cautions, isConfirming, fault, fail, progress, run };
 }

@@ -5,14 +5,17 @@ import { textOf } from '../labels.ts';
 import { List } from '../parts/list.tsx';
 import { TaskButton } from '../parts/page.tsx';
 import { stated } from '../parts/table.tsx';
+import { useSession } from '../session.ts';
 import { conditionFields } from '../tasks/rule-fields.ts';
 import * as tasks from '../tasks/transport-rules.ts';
 
 export function TransportRules() {
+  // Only a Server Administrator may create or change a rule of the whole organisation.
+  const mayChangeAll = useSession().role === 'Server Administrator';
   const actions = (
     <>
-      <TaskButton task={tasks.newRule()} kind="primary" icon="plus" />
-      <TaskButton task={tasks.newDisclaimer()} />
+      <TaskButton task={tasks.newRule(mayChangeAll)} kind="primary" icon="plus" />
+      <TaskButton task={tasks.newDisclaimer(mayChangeAll)} />
       <TaskButton task={tasks.testRules()} />
     </>
   );
@@ -30,7 +33,9 @@ export function TransportRules() {
           { name: 'Actions', label: 'Effect' },
           { name: 'BlindCopyTo', label: 'Copies to' },
         ]}
-        tasks={(rule) => [tasks.editRule(rule), tasks.switchRule(rule), tasks.deleteRule(rule)]}
+        tasks={(rule) =>
+          mayChangeAll || rule['Domain'] ? [tasks.editRule(rule), tasks.switchRule(rule), tasks.deleteRule(rule)] : []
+        }
       />
     </Panel>
   );

@@ -17,7 +17,10 @@ export const addDomain = (): Task => ({
   command: 'Add-AcceptedDomain',
   fields: [{ name: 'DomainName' }, domainType],
   submit: 'Add',
-  done: 'Domain added. Open it to see its DNS records.',
+  done: (_row, { lines }) =>
+    lines.some((line) => line.endsWith('already an accepted domain'))
+      ? 'No domain was added.'
+      : 'Domain added. Open it to see its DNS records.',
 });
 
 export const editDomain = (domain: Row): Task => ({

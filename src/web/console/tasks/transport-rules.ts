@@ -6,25 +6,28 @@ import { actionFields, conditionFields, disclaimerFields } from './rule-fields.t
 
 const intro =
   'A rule applies if all its conditions hold and none of its exceptions. Separate alternatives by commas. Mail to a group or a forwarding mailbox is judged by that address, not by where it goes next.';
-const naming: readonly FieldSpec[] = [
+const naming = (mayOmitDomain: boolean): readonly FieldSpec[] => [
   { name: 'Name' },
-  { name: 'Domain', help: 'Limits the rule to mail from and to this domain of yours.' },
+  { name: 'Domain', isRequired: !mayOmitDomain, help: 'Limits the rule to mail from and to this domain of yours.' },
 ];
 const creation = { command: 'New-TransportRule', submit: 'Create', done: 'Rule created.' };
 
-export const newRule = (): Task => ({
+export const newRule = (mayOmitDomain: boolean): Task => ({
   ...creation,
   label: 'New rule',
   intro,
-  fields: [...naming, ...conditionFields, ...actionFields],
+  fields: [...naming(mayOmitDomain), ...conditionFields, ...actionFields],
 });
 
-export const newDisclaimer = (): Task => ({
+export const newDisclaimer = (mayOmitDomain: boolean): Task => ({
   ...creation,
   label: 'Add disclaimer',
   intro: 'Creates a rule that adds a text to outgoing mail.',
   fixed: { FromScope: 'InOrganization', SentToScope: 'NotInOrganization' },
-  fields: [...naming, ...disclaimerFields.map((field) => ({ ...field, isRequired: field.kind === 'lines' }))],
+  fields: [
+    ...naming(mayOmitDomain),
+    ...disclaimerFields.map((field) => ({ ...field, isRequired: field.kind === 'lines' })),
+  ],
   initial: { Name: 'Disclaimer' },
 });
 

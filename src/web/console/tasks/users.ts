@@ -2,7 +2,7 @@
 import type { Row } from '../../../admin/command.ts';
 import { textOf } from '../labels.ts';
 import { addressOf } from '../route.ts';
-import { choicesOf, type FieldSpec, onObject, type Task } from '../task.ts';
+import { choicesOf, type FieldSpec, onObject, type Task, type TaskResult } from '../task.ts';
 
 const SIZE = 'For example 900MB or 2GB, or "unlimited".';
 const INHERITED = 'Clear a field to use the default.';
@@ -68,8 +68,23 @@ export const importUsers = (storageGroups: readonly string[]): Task => ({
     ...storageGroupFields(storageGroups),
   ],
   submit: 'Import',
-  done: 'Users imported.',
+  check: ({ FromCsv: csv, FromPasswdFile: passwd, Domain: domain }) => {
+    if (!csv === !passwd) return 'Choose one file that is not empty: a CSV file, or a Dovecot passwd-file.';
+    return domain && csv ? 'The domain applies only to a passwd-file. Clear that field.' : undefined;
+  },
+  done: (_row, result) => importSummary(result),
 });
+
+/** The rows are the recipients that were created or changed. The command's last lines tell the two apart. */
+function importSummary({ rows, lines }: TaskResult): string {
+  const count = (pattern: RegExp): number => Number(pattern.exec(lines.join('\n'))?.[1] ?? 0);
+  const existed = count(/^(\d+) of \d+ already existed/m);
+  const changed = count(/already existed\. Changed: (\d+)$/m);
+  const passwords = count(/^Passwords .* updated: (\d+)$/m);
+  const counts = `Created: ${rows.length - changed}. Changed: ${changed}. Already there: ${existed - changed}.`;
+  if (passwords > 0) return `${counts} Passwords updated: ${passwords}.`;
+  return rows.length === 0 ? `Nothing was imported. ${counts}` : counts;
+}
 
 export const resetPassword = (user?: Row): Task => ({
   label: 'Reset password',
@@ -197,9 +212,24 @@ export const editAutoReply = (current: Row): Task => ({
   current,
   fields: [
     { name: 'AutoReplyState', label: 'State' },
-    { name: 'StartTime', label: 'From', kind: 'time', help: 'For scheduled replies: a day such as 2027-07-05.' },
-    { name: 'EndTime', label: 'Until', kind: 'time' },
-    { name: 'InternalMessage', label: 'Text', kind: 'lines' },
+    {
+      name: 'StartTime',
+      label: 'From',
+      kind: 'time',
+      cleared: 'none',
+      help: 'For scheduled replies, in your time zone.',
+    },
+    { name: 'EndTime', label: 'Until', kind: 'time', cleared: 'none' },
+    { name: 'Subject', cleared: '', help: 'Leave it empty to answer with the subject of the message.' },
+    { name: 'InternalMessage', label: 'Text', kind: 'lines', help: "For senders in the mailbox's own domains." },
+    { name: 'ExternalAudience', label: 'Other senders', choices: { All: 'Get a reply', None: 'Get no reply' } },
+    {
+      name: 'ExternalMessage',
+      label: 'Reply to other senders',
+      kind: 'lines',
+      cleared: '',
+      help: 'Clear it for a neutral text.',
+    },
   ],
   done: 'Automatic replies saved.',
 });
@@ -297,16 +327,6 @@ export const editSentCopies = (user: Row): Task => ({
     { name: 'MessageCopyForSendOnBehalfEnabled', label: 'Mail sent on its behalf' },
   ],
   done: 'Settings saved.',
-});
-
-export const recoverMail = (user: Row): Task => ({
-  label: 'Recover deleted mail',
-  intro: 'Restores the deleted messages that are still within the retention period, up to 10,000 at a time.',
-  command: 'Restore-RecoverableItems',
-  ...onObject(user),
-  fields: [{ name: 'TargetFolder', help: 'Leave it empty to restore messages to their original folders.' }],
-  submit: 'Recover',
-  done: (row) => `Messages recovered: ${textOf(row['Restored'])}.`,
 });
 
 export const deleteUser = (user: Row): Task => ({

@@ -192,8 +192,21 @@ export const t = defineTexts({
   defaultCalendar: ['Calendar', 'Kalender'],
   defaultAddressBook: ['Contacts', 'Kontakte'],
   onlyNewest: [
-    (count: number) => `These are the newest ${count}. Your administrator can restore older ones.`,
-    (count: number) => `Dies sind die neuesten ${count}. Ältere kann Ihr Administrator wiederherstellen.`,
+    (count: number) => `These are the newest ${count}. There are older ones.`,
+    (count: number) => `Dies sind die neuesten ${count}. Es gibt noch ältere.`,
+  ],
+  loadOlder: ['Load older items', 'Ältere Elemente laden'],
+  moreMatch: [
+    (count: number) => `${count} more match. “Select all” includes them.`,
+    (count: number) => `${count} weitere passen. „Alle auswählen“ schließt sie ein.`,
+  ],
+  formerFolder: ['Folder', 'Ordner'],
+  anyFolder: ['All folders', 'Alle Ordner'],
+  deletedSince: ['Deleted on or after', 'Gelöscht ab'],
+  deletedUntil: ['Deleted on or before', 'Gelöscht bis'],
+  wereCopies: [
+    (count: number) => `${plural(count, 'copy was', 'copies were')} left out, because the message is in its folder.`,
+    (count: number) => `${plural(count, 'Kopie', 'Kopien')} ausgelassen, weil die Nachricht in ihrem Ordner liegt.`,
   ],
   noMatch: ['No deleted item matches.', 'Kein gelöschtes Element passt zur Suche.'],
   noSubject: ['(No subject)', '(Kein Betreff)'],

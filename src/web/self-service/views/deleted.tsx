@@ -2,16 +2,17 @@
 import { useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Icon } from '../../parts/icon.tsx';
-import { PageHead } from '../../parts/layout.tsx';
+import { Fault, PageHead } from '../../parts/layout.tsx';
 import { t } from '../../parts/texts/settings.ts';
 import { moment, shownFolder } from '../format.ts';
 import { Answered, Outcome } from '../forms.tsx';
-import { ask, type Mailbox, type OutputOf } from '../server.ts';
+import type { Mailbox, OutputOf } from '../server.ts';
 import { type Change, useAnswer, useChange } from '../state.ts';
-
-type Item = OutputOf<'deleted'>['items'][number];
+import { type Filter, type Item, matching, restoreAll, useAllItems } from './deleted-list.ts';
 
 const DAY_MS = 24 * 60 * 60_000;
+const SHOWN_ITEMS = 1_000;
+const NO_FILTER: Filter = { search: '', place: '', since: '', until: '' };
 
 export function DeletedView({ mailbox: { retentionMs } }: { mailbox: Mailbox }) {
   const asked = useAnswer('deleted');
@@ -24,7 +25,7 @@ export function DeletedView({ mailbox: { retentionMs } }: { mailbox: Mailbox }) 
         about={days > 0 && days < 10_000 ? `${t.deletedAbout} ${t.keptFor(days)}` : t.deletedAbout}
       />
       <Outcome change={change} />
-      <Answered asked={asked}>{(response) => <DeletedList {...response} change={change} />}</Answered>
+      <Answered asked={asked}>{(response) => <DeletedList first={response} change={change} />}</Answered>
     </>
   );
 }
@@ -42,24 +43,30 @@ function placeOf({ folderName, folderUses, kind }: Item): string {
   return top === 'Calendar' ? t.defaultCalendar : t.defaultAddressBook;
 }
 
-function DeletedList({ items, isCut, change }: OutputOf<'deleted'> & { change: Change }) {
-  const [search, setSearch] = useState('');
+async function restored(chosen: readonly Item[]): Promise<string> {
+  const { restored: count, duplicates } = await restoreAll(chosen);
+  const isLeft = count + duplicates < chosen.length && chosen.some(({ kind }) => kind === 'object');
+  const places = count === 0 ? [] : [...new Set(chosen.map(placeOf))];
+  return [
+    t.restored(count),
+    places.length > 0 && t.restoredTo(places),
+    duplicates > 0 && t.wereCopies(duplicates),
+    isLeft && t.notReplaced,
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function DeletedList({ first, change }: { first: OutputOf<'deleted'>; change: Change }) {
+  const [filter, setFilter] = useState(NO_FILTER);
   const [picked, setPicked] = useState<ReadonlySet<string>>(new Set());
-  const words = search.toLowerCase().split(/\s+/);
-  const shown = items.filter((item) =>
-    words.every((word) =>
-      `${item.subject} ${item.from} ${item.folderName} ${placeOf(item)}`.toLowerCase().includes(word),
-    ),
-  );
+  const { items, next, isLoading = false, fault = '', load } = useAllItems(first, filter !== NO_FILTER);
+  const shown = matching(items, filter, placeOf);
   const chosen = shown.filter((item) => picked.has(keyOf(item)));
   const restore = async (): Promise<string> => {
-    const { restored } = await ask('restore', { items: chosen.map(({ folderId, uid }) => ({ folderId, uid })) });
+    const done = await restored(chosen);
     setPicked(new Set());
-    const isLeft = restored < chosen.length && chosen.some(({ kind }) => kind === 'object');
-    const places = restored === 0 ? [] : [...new Set(chosen.map(placeOf))];
-    return [t.restored(restored), places.length > 0 && t.restoredTo(places), isLeft && t.notReplaced]
-      .filter(Boolean)
-      .join(' ');
+    return done;
   };
   if (items.length === 0) return <p class="panel empty">{t.nothingDeleted}</p>;
   const isAll = chosen.length > 0 && chosen.length === shown.length;
@@ -72,8 +79,8 @@ function DeletedList({ items, isCut, change }: OutputOf<'deleted'> & { change: C
             type="search"
             aria-label={t.search}
             placeholder={t.searchHint}
-            value={search}
-            onInput={(event) => setSearch(event.currentTarget.value)}
+            value={filter.search}
+            onInput={(event) => setFilter({ ...filter, search: event.currentTarget.value })}
           />
         </div>
         <div class="actions">
@@ -85,10 +92,19 @@ function DeletedList({ items, isCut, change }: OutputOf<'deleted'> & { change: C
           </BusyButton>
         </div>
       </div>
-      {isCut && <p class="notice weak">{t.onlyNewest(items.length)}</p>}
-      {shown.length === 0 && <p class="empty">{t.noMatch}</p>}
+      <Filters filter={filter} items={items} onChange={setFilter} />
+      <Fault text={fault} />
+      {next !== null && (
+        <p class="notice weak">
+          {t.onlyNewest(items.length)}{' '}
+          <BusyButton class="small" isBusy={isLoading} onClick={load}>
+            {t.loadOlder}
+          </BusyButton>
+        </p>
+      )}
+      {shown.length === 0 && next === null && <p class="empty">{t.noMatch}</p>}
       <ul class="items">
-        {shown.map((item) => (
+        {shown.slice(0, SHOWN_ITEMS).map((item) => (
           <DeletedItem
             key={keyOf(item)}
             item={item}
@@ -97,6 +113,47 @@ function DeletedList({ items, isCut, change }: OutputOf<'deleted'> & { change: C
           />
         ))}
       </ul>
+      {shown.length > SHOWN_ITEMS && <p class="empty">{t.moreMatch(shown.length - SHOWN_ITEMS)}</p>}
+    </div>
+  );
+}
+
+function Filters({
+  filter,
+  items,
+  onChange,
+}: {
+  filter: Filter;
+  items: readonly Item[];
+  onChange: (next: Filter) => void;
+}) {
+  const places = [...new Set([filter.place, ...items.map(placeOf)])].filter(Boolean).sort();
+  const bound = (name: keyof Filter) => ({
+    value: filter[name],
+    onInput: ({ currentTarget: { value } }: { currentTarget: { value: string } }) =>
+      onChange({ ...filter, [name]: value }),
+  });
+  return (
+    <div class="tools filters">
+      <label>
+        {t.formerFolder}
+        <select {...bound('place')}>
+          <option value="">{t.anyFolder}</option>
+          {places.map((place) => (
+            <option key={place} value={place}>
+              {place}
+            </option>
+          ))}
+        </select>
+      </label>
+      <label>
+        {t.deletedSince}
+        <input type="date" {...bound('since')} />
+      </label>
+      <label>
+        {t.deletedUntil}
+        <input type="date" {...bound('until')} />
+      </label>
     </div>
   );
 }

@@ -8,10 +8,12 @@ import { publicPorts } from '../../../admin/internet/public-services.ts';
 import { readPastedEntries } from '../../../admin/policy/pasted-entries.ts';
 import { recentLogins } from '../../../admin/recipients/sign-in/login-methods.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
+import type { ResponseOf } from '../../../base/wire/method.ts';
 import { count, list, text } from '../../../base/wire/schemas.ts';
 import { suspendedAccess } from '../../../copy-api/accounts/access-methods.ts';
 import { ownerMethods as methods } from '../../../copy-api/accounts/owner-methods.ts';
 import { signInMethods } from '../../../copy-api/accounts/sign-in-methods.ts';
+import { itemPosition } from '../../../copy-api/mailboxes/message-methods.ts';
 import { appToken } from '../../../directory/sign-in/tokens.ts';
 import { MAX_ADDRESS_BYTES } from '../../../mail/limits.ts';
 import { listNames } from '../../../mail/policy/sender-lists.ts';
@@ -68,6 +70,11 @@ export const entrances = {
   'ask-passkey': entrance({}, ({ logins, place }) => logins.askPasskey(place)),
   'answer-passkey': entrance(keyAnswer, ({ logins, place }, given) => logins.byPasskey(given, place)),
 };
+
+function shownItem(item: ResponseOf<typeof methods.deletedItems>[number]) {
+  const { folderId, uid, folderName, folderUses, removedMs, kind, sender, shown } = item;
+  return { folderId, uid, folderName, folderUses, removedMs, kind, sender, ...shown };
+}
 
 const mailActions = {
   mailbox: action({}, async ({ mailbox, settings, site, logins, stored }) => {
@@ -153,11 +160,12 @@ const mailActions = {
 
   deleted: action({}, async ({ mailbox }) => {
     const found = await mailbox.read(methods.deletedItems, { limit: limits.deletedItems + 1 });
-    const items = found.slice(0, limits.deletedItems).map((item) => {
-      const { folderId, uid, folderName, folderUses, removedMs, kind, shown } = item;
-      return { folderId, uid, folderName, folderUses, removedMs, kind, ...shown };
-    });
+    const items = found.slice(0, limits.deletedItems).map(shownItem);
     return { items, isCut: found.length > items.length };
+  }),
+  'older-deleted': action({ after: itemPosition }, async ({ mailbox }, { after }) => {
+    const { items, next } = await mailbox.read(methods.deletedItemPage, { after });
+    return { items: items.map(shownItem), next };
   }),
   restore: action(
     { items: list(v.strictObject({ folderId: count, uid: count }), limits.deletedItems) },

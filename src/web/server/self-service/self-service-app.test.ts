@@ -60,6 +60,7 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     'add-senders': { list: 'blocked', text: 'spam.test' },
     'remove-sender': { list: 'blocked', entry: 'spam.test' },
     restore: { items: [item] },
+    'older-deleted': { after: { ...item, removedMs: Number.MAX_SAFE_INTEGER } },
     'change-password': { current: PASSWORD, next: PASSWORD.repeat(2) },
     'add-app-password': { name: 'Phone' },
     'remove-app-password': { name: 'private' },

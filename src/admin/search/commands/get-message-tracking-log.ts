@@ -9,12 +9,13 @@ import { askEachHost, reachableWith } from '../../each-host.ts';
 import { eventsWithin } from '../../hosting/confined-tracking.ts';
 import { addedTimes } from '../../hosting/domain-owners.ts';
 import { adminLimits } from '../../limits.ts';
+import { findMessages, type TrackingLogs } from '../../mailflow/tracked-messages.ts';
+import { type LoggedEvent, type TrackingQuery, trackingMethods } from '../../mailflow/tracking-methods.ts';
 import { isoTime } from '../../objects.ts';
 import { lineOfText, name } from '../../parameters/schemas.ts';
 import { logResultSize, olderNotShown, periodBound, periodOf } from '../../parameters/search-parameters.ts';
 import { plainAddress } from '../../parameters/text-forms.ts';
-import { findMessages, type TrackingLogs } from '../tracked-messages.ts';
-import { type LoggedEvent, type TrackingQuery, trackingMethods } from '../tracking-methods.ts';
+import { groupsOfUsers } from '../../recipients/access/groups-of-users.ts';
 
 const address = lineOfText(adminLimits.addressCharacters).regex(
   /^(<>|[^@]*@[^@*]+)$/,
@@ -35,7 +36,9 @@ export const getMessageTrackingLog = declareCommand({
         .array(address)
         .min(1)
         .max(adminLimits.searchedNames)
-        .describe('Recipient addresses or @domain. One of them must match.')
+        .describe(
+          'Recipient addresses or @domain. One of them must match. A user also matches the rejected and quarantined mail of their groups.',
+        )
         .optional(),
       MessageId: name("The Message-ID header field, or the id in the hub's 250 reply.").optional(),
       MessageSubject: name('A part of the subject, in any letter case.').optional(),
@@ -88,12 +91,37 @@ export const getMessageTrackingLog = declareCommand({
       },
       confine: domains && ((all) => eventsWithin(domains, all, addedMs)),
     };
-    const { events, isCut } = await findMessages(logs, { ...wanted, ...periodOf(given.Start, given.End), kind, limit });
+    const { events, isCut } = await withGroupMail(context, logs, {
+      ...wanted,
+      ...periodOf(given.Start, given.End),
+      kind,
+      limit,
+    });
     const rows = rowsOf(events.toReversed()).filter((row) => kind === undefined || row['EventId'] === kind);
     if (isCut || rows.length > limit) context.reportProgress(olderNotShown(limit));
     return rows.slice(-limit);
   },
 });
+
+/** These stop a message before a group is expanded, so their events name no member. */
+const BEFORE_EXPANSION = ['QUARANTINE', 'REJECT'] as const;
+
+async function withGroupMail(context: AdminContext, logs: TrackingLogs<HostEvent>, query: TrackingQuery) {
+  let { events, isCut } = await findMessages(logs, query);
+  const kinds = BEFORE_EXPANSION.filter((kind) => kind === (query.kind ?? kind));
+  const users = kinds.length === 0 ? [] : (query.recipients ?? []).filter((each) => each.indexOf('@') > 0);
+  const groups = await groupsOfUsers(context, users);
+  for (let from = 0; from < groups.length; from += adminLimits.searchedNames) {
+    const recipients = groups.slice(from, from + adminLimits.searchedNames);
+    for (const kind of kinds) {
+      const found = await findMessages(logs, { ...query, recipients, kind });
+      const known = new Set(events.map(({ id }) => id));
+      events = [...events, ...found.events.filter(({ id }) => !known.has(id))];
+      isCut ||= found.isCut;
+    }
+  }
+  return { events, isCut };
+}
 
 function searchedAddress(given: string): string {
   return plainAddress(given)
