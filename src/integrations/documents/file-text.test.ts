@@ -104,3 +104,14 @@ test('attached files: by type, name and nesting: the structure never hides a fil
     assert.deepEqual(seen, [count, count > 0], text.slice(0, 60));
   }
 });
+
+test('file text: a PDF with a comment, a form field and an embedded file: all are read', async () => {
+  const annotations =
+    '/Annots[<</Subtype/Text/Rect[0 0 9 9]/Contents(remark)>><</Subtype/Widget/FT/Tx/T(f)/V(filled)/Rect[0 0 9 9]>>]';
+  const pdf = pdfOf('BT /F 9 Tf 9 9 Td (page) Tj ET')
+    .toString('latin1')
+    .replace('/Contents 4', `${annotations}$&`)
+    .replace('/Pages 2', '/Names<</EmbeddedFiles<</Names[(a)<</F(a.txt)/EF<</F 5 0 R>>>>]>>>>$&')
+    .replace('trailer', '5 0 obj <</Length 7>> stream\ninvoice\nendstream endobj\n$&');
+  assert.deepEqual(await read(Buffer.from(pdf, 'latin1')), { folded: ' page remark filled invoice', isWhole: true });
+});

@@ -4,6 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import type { ClusterOverview } from '../../../src/admin/monitoring/cluster-overview.ts';
+import { sample } from '../../../src/integrations/documents/testing/documents.ts';
 import { MailSink } from '../../../src/transport/testing/mail-sink.ts';
 import { mouseOn } from '../../support/console-page.ts';
 import { consoleUrl, doJob, follow, settled, type Walk } from '../../support/console-walk.ts';
@@ -11,6 +12,7 @@ import type { Demo } from '../../support/demo.ts';
 import { readMailbox } from '../../support/read-mail.ts';
 import { submitMail } from '../../support/submit-mail.ts';
 import { waitFor } from '../../support/wait.ts';
+import { fillMailbox } from '../../support/webmail/sample-mail.ts';
 
 const [SENDER, VICTIM] = ['user1@example.test', 'user2@example.test'];
 const SUBJECT = 'Invoice <img src=x onerror="document.title=1">';
@@ -20,6 +22,7 @@ const BODY = `${'Dear customer\r\n'.repeat(6_000)}wire the money`;
 export const walk: Walk = async (page, demo, t) => {
   await page.getByRole('heading', { name: 'Mail per minute' }).waitFor();
   await deleteFromMailboxes(page, demo);
+  await exportByAttachment(page, demo);
   const sink = new MailSink();
   t.after(() => sink.stop());
   await demo.cmdlet('New-SendConnector', {
@@ -70,6 +73,29 @@ async function deleteFromMailboxes(page: Page, demo: Demo): Promise<void> {
     JSON.stringify(await demo.cmdlet('Search-AdminAuditLog', { Cmdlets: ['Search-Mailbox'] })),
     /DeleteContent/,
   );
+}
+
+async function exportByAttachment(page: Page, demo: Demo): Promise<void> {
+  const files = ['letter.docx', 'locked.pdf'].map((filename) => ({ filename, content: sample(filename) }));
+  await fillMailbox(
+    demo,
+    files.map((file) => ({ subject: 'Audit', text: 'Enclosed', attachments: [file] })),
+    VICTIM,
+  );
+  await page.getByLabel('Sender address or domain').fill('');
+  await page.getByLabel('Recipients or their domains').fill(VICTIM);
+  await page.getByLabel('Text contains').fill('falcon OR eagle');
+  await page.getByRole('button', { name: 'Find messages' }).click();
+  await page.getByText('1 message found, and 1 with attachments that could not be searched').waitFor();
+  const folder = join(demo.folder, 'audit');
+  await page.getByRole('button', { name: 'Save messages' }).click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Folder').fill(folder);
+  await dialog.getByLabel('Include messages that could not be searched').check();
+  await dialog.getByLabel('Folder').press('Enter');
+  await page.getByText('were saved on').last().waitFor();
+  const list = await waitFor('the export is finished', async () => readFileSync(join(folder, 'SHA256SUMS'), 'utf8'));
+  assert.match(list, /^\w{64} {2}user2@example.test\/INBOX\/1\.eml\n\w{64} {2}\S+\/2-unsearchable\.eml\n$/);
 }
 
 async function deleteFromQueue(page: Page, demo: Demo): Promise<void> {
