@@ -8,6 +8,7 @@ import { checkView, logIn, openFolder, type Walk, webmailUrl, withWebmail } from
 import { composerOf, press, pressBelowConversation, startMessage, untilStored } from '../../support/webmail/writing.ts';
 
 const [BOSS, ASSISTANT, COLLEAGUE] = ['user1@example.test', 'user2@example.test', 'user3@example.test'];
+const INFO = 'enquiries@example.test';
 const DAY = `${new Date().getFullYear() + 1}-03-04`;
 
 interface Office {
@@ -20,6 +21,8 @@ interface Office {
 export const walk: Walk = async (assistant, demo) => {
   await demo.cmdlet('Add-MailboxPermission', { Identity: BOSS, User: ASSISTANT });
   await demo.cmdlet('Set-Mailbox', { Identity: BOSS, GrantSendOnBehalfTo: [ASSISTANT] });
+  await demo.cmdlet('New-Mailbox', { Identity: INFO, Shared: true });
+  await demo.cmdlet('Add-MailboxPermission', { Identity: INFO, User: ASSISTANT, SendAs: true });
   const browser = assistant.context().browser()!;
   await withWebmail(browser, (boss) =>
     withWebmail(browser, async (colleague) => {
@@ -27,7 +30,15 @@ export const walk: Walk = async (assistant, demo) => {
         await page.addInitScript("localStorage.setItem('holdfast-undo-send-seconds', '0')");
         await logIn(page, demo, user);
       }
-      for (const step of [replyAsHerself, replyForBoss, schedule, remind, createPrivate, hideInvitation])
+      for (const step of [
+        replyAsHerself,
+        replyBesideTeam,
+        replyForBoss,
+        schedule,
+        remind,
+        createPrivate,
+        hideInvitation,
+      ])
         await step({ demo, boss, assistant, colleague });
     }),
   );
@@ -73,6 +84,23 @@ async function replyAsHerself({ demo, boss, assistant }: Office): Promise<void> 
   await pressBelowConversation(assistant, 'Reply all');
   await send(assistant);
   assert.deepEqual(await partiesOf(demo, BOSS, 'Re: Budget', 'INBOX'), [ASSISTANT, '', BOSS, COLLEAGUE]);
+}
+
+/** She may also send as a shared mailbox. The mailbox in which she reads a message decides who replies. */
+async function replyBesideTeam({ demo, boss, assistant }: Office): Promise<void> {
+  for (const [subject, mailbox, cc, expected] of [
+    ['Prices', 'Folders', ASSISTANT, [ASSISTANT, '', BOSS, INFO]],
+    ['Opening hours', INFO, COLLEAGUE, [INFO, '', BOSS, COLLEAGUE]],
+  ] as const) {
+    await startMessage(boss, INFO, subject);
+    await press(composerOf(boss), 'Cc');
+    await composerOf(boss).getByLabel('Cc', { exact: true }).fill(cc);
+    await send(boss);
+    await openMessage(assistant, mailbox, 'Inbox', subject);
+    await pressBelowConversation(assistant, 'Reply all');
+    await send(assistant);
+    assert.deepEqual(await partiesOf(demo, BOSS, `Re: ${subject}`, 'INBOX'), expected);
+  }
 }
 
 async function replyForBoss({ demo, boss, assistant, colleague }: Office): Promise<void> {
