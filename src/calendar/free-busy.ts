@@ -8,7 +8,7 @@ import { CALENDAR_HEADER, parseJcal, printProperties, wrap } from './content-lin
 import type { TimeRange } from './filter-schema.ts';
 import { type Jcal, type JcalProperty, jcalOf, keywordOf, parameterOf, propertiesOf, refusal, textOf } from './jcal.ts';
 import { calendarLimits } from './limits.ts';
-import { Series } from './series.ts';
+import { type Occurrence, Series } from './series.ts';
 import { summarise } from './summary.ts';
 import { printWall } from './wall-time.ts';
 import { type FloatingZone, instantOf, utcProperty } from './zones.ts';
@@ -49,11 +49,19 @@ export function busyTypeOf(event: Jcal, own: ReadonlySet<string>): BusyPeriod['t
 export function busyPeriods(
   object: CalendarObject,
   range: TimeRange,
-  options: { floatingZone?: FloatingZone | undefined; ownAddresses?: readonly string[] | undefined } = {},
+  options: {
+    floatingZone?: FloatingZone | undefined;
+    ownAddresses?: readonly string[] | undefined;
+    /** The recurrence ids of occurrences that do not count. */
+    exceptIds?: TimeRange | undefined;
+  } = {},
 ): BusyPeriod[] {
   if (object.componentType !== 'VEVENT') return [];
   const series = new Series(object, options.floatingZone);
   const own = ownAddressSet(options.ownAddresses);
+  const { exceptIds: ids } = options;
+  const counts = ({ startMs, recurrenceIdMs: idMs = startMs }: Occurrence): boolean =>
+    ids === undefined || idMs < ids.startMs || idMs >= ids.endMs;
   let bounds: TimeRange | undefined;
   const throughout = (): TimeRange[] => {
     bounds ??= summarise(object);
@@ -62,7 +70,10 @@ export function busyPeriods(
   const periods = object.components.flatMap((component) => {
     const type = busyTypeOf(jcalOf(component), own);
     if (type === undefined) return [];
-    const spans = unlessTooMany(() => [...series.touching(component, range)], throughout);
+    const spans = unlessTooMany<TimeRange[]>(
+      () => series.touching(component, range).filter(counts).toArray(),
+      throughout,
+    );
     return spans.map(({ startMs, endMs }) => ({
       startMs: Math.max(startMs, range.startMs),
       endMs: Math.min(endMs, range.endMs),

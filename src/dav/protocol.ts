@@ -121,6 +121,18 @@ export type WriteResult = Checked<typeof writeResult>;
 
 const busyPeriod = v.object({ ...timeRange.entries, type: v.picklist(['BUSY-UNAVAILABLE', 'BUSY', 'BUSY-TENTATIVE']) });
 
+/**
+ * An event in the mailbox `owner` that does not count as busy time, or its occurrences with these `ids`. In other
+ * mailboxes it must have this `organiser`, so that a UID does not reveal who attends somebody else's meeting.
+ */
+const ignoredEvent = v.object({
+  uid: v.string(),
+  owner: mailboxGuid,
+  organiser: v.optional(v.string()),
+  ids: v.optional(timeRange),
+});
+export type IgnoredEvent = Checked<typeof ignoredEvent>;
+
 const answer = v.picklist(['ACCEPTED', 'TENTATIVE', 'DECLINED']);
 /** What the webmail shows for the calendar part of a message. */
 const invitation = v.object({
@@ -352,7 +364,12 @@ export const davMethods = {
   /** The busy time of all opaque calendars, for any user of the customer; or of one that the user may see. */
   freeBusy: defineMethod('dav-free-busy', {
     ...common,
-    request: v.object({ ...access, range: timeRange, collection: v.optional(collectionName) }),
+    request: v.object({
+      ...access,
+      range: timeRange,
+      collection: v.optional(collectionName),
+      except: v.optional(ignoredEvent),
+    }),
     response: v.array(busyPeriod),
   }),
   /**

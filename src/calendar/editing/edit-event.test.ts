@@ -246,3 +246,40 @@ test('editing: alarms: count days by the clock, and those that another client ha
   const event = jcalOf(parseCalendarObject(foreign(...alarms.flat())).master!);
   assert.deepEqual(alarmReader(event, berlin)(hourAt('03-28T10:00')), [at('03-27T10:00'), at('03-28T11:00')]);
 });
+
+test('editing: a start on which the series would not take place: is refused instead of dropped', () => {
+  const text = create({ time: hourAt('03-01T10:00'), repeat: weekly([1, 3]) });
+  const lastFriday = weekly([], { frequency: 'MONTHLY', by: 'lastWeekday' });
+  for (const repeat of [weekly([1, 3]), lastFriday]) {
+    const changes = { time: hourAt('03-02T10:00'), repeat };
+    assert.throws(() => edit(text, 'series', '03-01T10:00', changes), /not one of the days/);
+    assert.throws(() => create(changes), /not one of the days/);
+  }
+});
+
+test('editing: one of two weekdays changes: the exceptions on both follow their days', () => {
+  let text = create({ time: hourAt('03-01T10:00'), repeat: weekly([1, 3], { count: 6 }) });
+  text = edit(remove(text, 'occurrence', '03-10T10:00'), 'occurrence', '03-15T10:00', { title: 'B' });
+  text = edit(text, 'series', undefined, { time: hourAt('03-02T10:00'), repeat: weekly([2, 3], { count: 6 }) });
+  assert.deepEqual(listed(text), ['03-02T10:00 A', '03-03T10:00 A', '03-09T10:00 A', '03-16T10:00 B', '03-17T10:00 A']);
+});
+
+test('editing: a series gets a new time at a moved occurrence: all keep their days', () => {
+  const repeat = weekly([1, 3], { count: 3 });
+  const text = edit(create({ time: hourAt('03-01T10:00'), repeat }), 'occurrence', '03-03T10:00', {
+    time: hourAt('03-04T10:00'),
+  });
+  for (const more of [{}, { repeat }]) {
+    const changed = edit(text, 'series', '03-03T10:00', {
+      time: { ...hourAt('03-04T12:00'), keepsDays: true },
+      ...more,
+    });
+    assert.deepEqual(listed(changed), ['03-01T12:00 A', '03-04T12:00 A', '03-08T12:00 A']);
+  }
+});
+
+test("editing: a series in another zone: is read with its start on that zone's clock", () => {
+  const ruleStart = { wallTime: '2027-03-09T10:00', zone: 'Europe/Berlin' };
+  assert.deepEqual(fieldsOf(foreign('RRULE:FREQ=WEEKLY')).ruleStart, ruleStart);
+  assert.equal(fieldsOf(foreign()).ruleStart, undefined);
+});

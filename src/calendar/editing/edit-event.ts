@@ -11,8 +11,8 @@ import { isOwnersAlarm } from '../user-alarms.ts';
 import { instantOfTime, propertyLike, toWall, UTC, utcProperty } from '../zones.ts';
 import { invalidEvent, knownZone, place, placementOf, replaceProperties } from './event-times.ts';
 import type { EventChanges, Invitee } from './fields.ts';
-import { editingLimits } from './limits.ts';
-import { addressOf, ownTimeOf, remindersOf, standingOf } from './read-event.ts';
+import { editingLimits as limits } from './limits.ts';
+import { addressOf, attendeeOf, ownTimeOf, remindersOf, standingOf } from './read-event.ts';
 import { type RuleParts, untilValue } from './repeat.ts';
 import { removeComponents, reschedule, wallOfOccurrence } from './reschedule.ts';
 
@@ -31,6 +31,8 @@ interface Selection<Scope> {
 
 const textProperty = (name: string, value: string): JcalProperty => [name, {}, 'text', value];
 
+export const changesTimes = ({ time, repeat }: EventChanges): boolean => time !== undefined || repeat !== undefined;
+
 /** An empty event, which `editEvent` fills in to create a new one. */
 export function blankEvent(uid: string, nowMs: number): CalendarObject {
   const properties = [textProperty('uid', uid), utcProperty('created', nowMs), utcProperty('dtstart', nowMs)];
@@ -48,26 +50,74 @@ export function editEvent(
   const isSingle = scope === 'occurrence' && recurrenceIdMs !== undefined;
   const events = isSingle ? [detach(object, recurrenceIdMs)] : object.components.map(jcalOf);
   const main = isSingle || object.master === undefined ? events[0]! : jcalOf(object.master);
-  const isMoved = changes.time !== undefined || changes.repeat !== undefined;
-  if (isMoved) {
+  if (changesTimes(changes)) {
     const time = changes.time ?? ownTimeOf(main, root, knownZone(editor.viewerZone));
     const placement = placementOf(time, main, root, editor.viewerZone);
     if (isSingle) place(main, root, placement);
     else if (object.master === undefined)
       throw invalidEvent('this calendar has only some occurrences of the series. Change them one at a time');
-    else reschedule(object, { placement, anchorMs: changes.time && recurrenceIdMs, repeat: changes.repeat });
+    else
+      reschedule(object, {
+        placement,
+        anchorMs: changes.time && recurrenceIdMs,
+        repeat: changes.repeat,
+        keepsDays: time.keepsDays,
+      });
   }
+  return finish(object, [main, events], changes, editor);
+}
+
+/**
+ * The ids of the occurrences before this one that have no override. Undefined if they are too many to get one each.
+ */
+export function plainIdsBefore(object: CalendarObject, idMs: number): number[] | undefined {
+  const [{ master }, series] = [object, new Series(object)];
+  if (master === undefined || series.stretches.size > 1) return undefined;
+  const most = Math.min(limits.keptOccurrences, limits.keptCharacters / JSON.stringify(jcalOf(master)).length);
+  const earlier = series
+    .touching(master, { startMs: ALL_TIME.startMs, endMs: idMs })
+    .flatMap(({ recurrenceIdMs = idMs }) => (recurrenceIdMs < idMs ? [recurrenceIdMs] : []))
+    .take(most + 1);
+  const ids = unlessTooMany(
+    () => earlier.toArray(),
+    () => undefined,
+  );
+  return ids && ids.length + object.overrides.length <= most ? ids : undefined;
+}
+
+/**
+ * Changes an occurrence and the following ones, but not their times. The occurrences of `plainIdsBefore` become
+ * exceptions that stay as they are. Unlike a split series, the meeting keeps its UID, and with it all answers.
+ */
+export function editFollowing(object: CalendarObject, idMs: number, changes: EventChanges, editor: Editor): string {
+  const series = new Series(object);
+  const ids = plainIdsBefore(object, idMs);
+  if (ids === undefined) throw invalidEvent('it has too many earlier occurrences. Reload the calendar and try again');
+  const master = jcalOf(object.master!);
+  const later = [...series.overrideIds].flatMap(([override, ms]) => (ms >= idMs ? [jcalOf(override)] : []));
+  jcalOf(object.root)[2].push(...ids.map((ms) => jcalOf(overrideFor(object, ms, series))));
+  return finish(object, [master, [master, ...later]], changes, editor);
+}
+
+/** Applies everything but the times to `events`, of which the form has shown `main`. */
+function finish(
+  object: CalendarObject,
+  [main, events]: readonly [Jcal, readonly Jcal[]],
+  changes: EventChanges,
+  editor: Editor,
+): string {
   setTexts(main, events, changes);
   for (const event of events) {
     setOptions(event, changes);
     setAttendees(event, changes, editor);
-    stamp(event, editor, isMoved);
+    askAgain(event, changes);
+    stamp(event, editor, changesTimes(changes));
   }
   // All components of a meeting have the same organiser (RFC 6638 3.2.4.2).
   const organiser = propertyOf(main, 'organizer');
   for (const event of object.components.map(jcalOf))
     if (organiser && !propertyOf(event, 'organizer')) event[1].push(organiser);
-  return printCalendar(root);
+  return printCalendar(object.root);
 }
 
 /** Returns the occurrence's override, and adds it to the object if it is new. */
@@ -123,7 +173,7 @@ export function setReminder(component: Jcal, trigger: JcalProperty | null): void
 export function addDefaultReminder(event: Jcal): void {
   if (propertyOf(event, 'dtstart')?.[2] !== 'date-time' || remindersOf(event).some(isOwnersAlarm)) return;
   const holder: Jcal = ['vevent', [], []];
-  setOptions(holder, { reminderMinutes: editingLimits.defaultReminderMinutes });
+  setOptions(holder, { reminderMinutes: limits.defaultReminderMinutes });
   event[2].push(...holder[2]);
 }
 
@@ -156,6 +206,15 @@ function setAttendees(event: Jcal, { invite = [], uninvite = [] }: EventChanges,
     property[1]['role'] = guest.isOptional ? 'OPT-PARTICIPANT' : 'REQ-PARTICIPANT';
     if (!invited.has(address)) event[1].push(property);
     invited.set(address, property);
+  }
+}
+
+function askAgain(event: Jcal, { askAgain: addresses = [] }: EventChanges): void {
+  const asked = new Set(addresses.map((address) => address.toLowerCase()));
+  for (const line of propertiesOf(event, 'attendee').filter((each) => asked.has(addressOf(each)))) {
+    const { answer, isUndelivered } = attendeeOf(line);
+    if (answer === 'DECLINED') Object.assign(line[1], { partstat: 'NEEDS-ACTION', rsvp: 'TRUE' });
+    if (answer === 'DECLINED' || isUndelivered) line[1]['schedule-force-send'] = 'REQUEST';
   }
 }
 

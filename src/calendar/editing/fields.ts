@@ -15,6 +15,8 @@ const time = v.object({
   isAllDay: v.boolean(),
   /** The user chose a time that the clock skips, such as 02:30, which has the same instant as 03:30. */
   isStartSkipped: v.optional(v.boolean()),
+  /** For an occurrence that was moved to another day: its series takes only the time of day and the length. */
+  keepsDays: v.optional(v.boolean()),
   /** An IANA name. Absent: the event keeps its zone, or gets the viewer's if it has none. */
   zone: v.optional(line),
 });
@@ -56,6 +58,8 @@ export const eventChanges = v.partial(
     /** For an attendee who is already invited, an entry changes the role. */
     invite: list(invitee, limits.attendees),
     uninvite: list(line, limits.attendees),
+    /** Attendees who have declined or were not reached, and get the invitation again. */
+    askAgain: list(line, limits.attendees),
   }),
 );
 export type EventChanges = Checked<typeof eventChanges>;
@@ -86,6 +90,15 @@ export interface Attendee extends Invitee {
   readonly failure?: 'unknown' | 'refused';
 }
 
+interface LaterPart {
+  /** False for the first occurrence, where a change concerns the whole series. */
+  readonly splits: boolean;
+  /** Whether a change that leaves the times alone can do without a new series. */
+  readonly keepsAnswers: boolean;
+  /** The occurrence's time in the series, if it has been moved. */
+  readonly usualTime: EventTime | undefined;
+}
+
 export interface EventFields {
   readonly title: string;
   readonly location: string;
@@ -97,6 +110,10 @@ export interface EventFields {
   readonly repeat: Repeat | null;
   /** The parts of a recurrence that `repeat` cannot express, by their names in lower case. */
   readonly customRule: Readonly<Record<string, readonly string[]>> | null;
+  /** The start of a series on the clock of its own zone, as `YYYY-MM-DDTHH:MM`. Its rule names the days there. */
+  readonly ruleStart?: { readonly wallTime: string; readonly zone: string } | undefined;
+  /** Only for an occurrence with the following ones. */
+  readonly later?: LaterPart | undefined;
   readonly organiser: { readonly address: string; readonly name: string } | null;
   /** Without the organiser. */
   readonly attendees: readonly Attendee[];

@@ -4,6 +4,9 @@ export const editingLimits = {
   notesCharacters: 100_000,
   /** Attendees that one change may add or remove. */
   attendees: 500,
+  /** The earlier occurrences that can keep their texts as exceptions, and their size as JSON. */
+  keptOccurrences: 200,
+  keptCharacters: 400_000,
   interval: 999,
   count: 9_999,
   reminderMinutes: 1_000_000,

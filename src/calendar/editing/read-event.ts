@@ -15,7 +15,7 @@ import {
 } from '../jcal.ts';
 import { Series } from '../series.ts';
 import { spanOf, timingOf } from '../timing.ts';
-import { parseDuration, parseWall } from '../wall-time.ts';
+import { parseDuration, parseWall, printWall } from '../wall-time.ts';
 import { ianaNameOf, toInstant, toWall, type Zone } from '../zones.ts';
 import type { Attendee, EventFields, EventTime } from './fields.ts';
 import { editingLimits as limits } from './limits.ts';
@@ -130,13 +130,21 @@ function fieldsOf(event: Jcal, { startMs, endMs, isAllDay }: EventTime): Omit<Ev
   };
 }
 
+/** Undefined for dates and floating times, which are the same everywhere. */
+function ruleStartOf(master: Jcal, { timing }: Series): EventFields['ruleStart'] {
+  if (timing?.start.zone === undefined) return undefined;
+  const tzid = parameterOf(propertyOf(master, 'dtstart'), 'tzid') ?? 'UTC';
+  return { wallTime: printWall(timing.start.wallMs).slice(0, 16), zone: ianaNameOf(tzid) ?? tzid };
+}
+
 /** Returns `whole`, the series or single event, and the requested `occurrence`. Each is null if the object lacks it. */
 export function readEvent(object: CalendarObject, recurrenceIdMs: number | undefined, viewerZone: Zone) {
   const series = new Series(object, viewerZone);
   const found = recurrenceIdMs === undefined ? undefined : series.at(recurrenceIdMs);
   const master = object.master && jcalOf(object.master);
   const recurrence = master ? recurrenceOf(master, series) : { repeat: null, customRule: null };
-  const read = (event: Jcal, time: EventTime): EventFields => ({ ...fieldsOf(event, time), ...recurrence });
+  const ruleStart = master && series.recurs ? ruleStartOf(master, series) : undefined;
+  const read = (event: Jcal, time: EventTime): EventFields => ({ ...fieldsOf(event, time), ...recurrence, ruleStart });
   return {
     whole: master ? read(master, ownTimeOf(master, object.root, viewerZone)) : null,
     occurrence: found ? read(jcalOf(found.component), found) : null,

@@ -15,6 +15,7 @@ const FREQUENCIES = ['DAILY', 'WEEKLY', 'MONTHLY', 'YEARLY'] as const;
 export const weekdayOf = (wallMs: number): number => new Date(wallMs).getUTCDay();
 /** Counted from the year 0. */
 export const monthOf = (ms: number): number => new Date(ms).getUTCFullYear() * 12 + new Date(ms).getUTCMonth();
+const isInLastWeek = (wallMs: number): boolean => monthOf(wallMs + 7 * DAY_MS) !== monthOf(wallMs);
 const listOf = (value: unknown): string[] => [value ?? []].flat().map(String);
 
 /** The BYDAY value of a monthly or yearly rule that starts on this day. A fifth weekday counts as the last. */
@@ -44,8 +45,7 @@ function patternOf(parts: RuleParts, startMs: number): Pick<Repeat, 'frequency' 
     return (bymonthday ?? start.getUTCDate()) === start.getUTCDate() ? plain : undefined;
   // Outlook writes 2TU as BYDAY=TU;BYSETPOS=2.
   const wanted = `${listOf(bysetpos).join()}${listOf(byday).join()}`;
-  const isInLastWeek = new Date(startMs + 7 * DAY_MS).getUTCMonth() !== start.getUTCMonth();
-  const by = wanted.startsWith('-') && isInLastWeek ? 'lastWeekday' : 'weekday';
+  const by = wanted.startsWith('-') && isInLastWeek(startMs) ? 'lastWeekday' : 'weekday';
   return hasOnly('bymonth', 'byday', 'bysetpos') && wanted === nthWeekday(startMs, by) ? { ...plain, by } : undefined;
 }
 
@@ -81,6 +81,12 @@ export function ruleOf({ frequency, interval, weekdays, by, count, until }: Repe
     ...parts,
     ...(by === 'date' ? { bymonthday: date.getUTCDate() } : { byday: nthWeekday(sample.wallMs, by) }),
   };
+}
+
+/** Whether a series with this repetition can start on that day. */
+export function isDayOf({ frequency, weekdays, by }: Repeat, wallMs: number): boolean {
+  if (frequency === 'WEEKLY') return weekdays.length === 0 || weekdays.includes(weekdayOf(wallMs));
+  return frequency === 'DAILY' || by !== 'lastWeekday' || isInLastWeek(wallMs);
 }
 
 /** The first day of a series that began on `firstMs`, after its occurrence of `fromMs` has moved to `toMs`. */

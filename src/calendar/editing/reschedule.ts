@@ -11,7 +11,7 @@ import { type CalendarTime, instantOfTime, propertyLike, readTime, toInstant, to
 import { invalidEvent, type Placement, place, placeSeries, replaceProperties } from './event-times.ts';
 import type { Repeat } from './fields.ts';
 import { ownTimeOf } from './read-event.ts';
-import { firstDayOf, monthOf, type RuleParts, recurrenceOf, ruleOf, untilValue, weekdayOf } from './repeat.ts';
+import { firstDayOf, isDayOf, monthOf, type RuleParts, recurrenceOf, ruleOf, untilValue, weekdayOf } from './repeat.ts';
 
 interface Rescheduling {
   readonly placement: Placement;
@@ -19,6 +19,7 @@ interface Rescheduling {
   readonly anchorMs: number | undefined;
   /** If undefined, the existing rule moves with the start. */
   readonly repeat: Repeat | null | undefined;
+  readonly keepsDays?: boolean | undefined;
 }
 
 /** The anchor's old wall time, and its new time. */
@@ -42,14 +43,19 @@ interface Plan {
   readonly reachMs: number;
 }
 
-export function reschedule(object: CalendarObject, { placement, anchorMs, repeat }: Rescheduling): void {
+export function reschedule(object: CalendarObject, { placement, anchorMs, repeat, keepsDays }: Rescheduling): void {
   const [root, master] = [object.root, jcalOf(present(object.master, 'A series has a master'))];
   const old = new Series(object);
   const { start } = present(old.timing, 'An event has a start');
   const fromMs = anchorMs === undefined ? start.wallMs : wallOfOccurrence(old, anchorMs);
-  const to = newStart(readTime(placement.model, root), placement, fromMs);
+  const chosen = newStart(readTime(placement.model, root), placement, fromMs);
+  const to = keepsDays ? { ...chosen, wallMs: startOfDay(fromMs) + chosen.wallMs - startOfDay(chosen.wallMs) } : chosen;
   const shift = { fromMs, to, daysMs: startOfDay(to.wallMs) - startOfDay(fromMs), hasAnchor: anchorMs !== undefined };
   const before = recurrenceOf(master, old);
+  if (repeat && (shift.daysMs !== 0 || before.repeat === null) && !isDayOf(repeat, to.wallMs))
+    throw invalidEvent(
+      'its start date is not one of the days on which it repeats. Choose other days, or another start',
+    );
   const wanted = repeat === undefined ? before.repeat && shifted(before.repeat, shift.daysMs) : repeat;
   if (wanted === null && (repeat === null || before.customRule === null)) {
     replaceProperties(master, ['rrule', 'rdate', 'exdate']);
@@ -85,6 +91,10 @@ function shifted(repeat: Repeat, daysMs: number): Repeat {
   return { ...repeat, weekdays, ...(repeat.until && { until: printWall(parseWall(repeat.until) + daysMs, true) }) };
 }
 
+function hasSameDays(one: Repeat, other: Repeat | null): boolean {
+  return new Set(one.weekdays).symmetricDifference(new Set(other?.weekdays)).size === 0;
+}
+
 function planRepeat(repeat: Repeat, before: Repeat | null, old: Series, shift: Shift): Plan {
   const { fromMs, to, daysMs, hasAnchor } = shift;
   const oldFirstMs = startOfDay(old.timing?.start.wallMs ?? fromMs);
@@ -94,7 +104,7 @@ function planRepeat(repeat: Repeat, before: Repeat | null, old: Series, shift: S
   const rule = ruleOf(repeat, to);
   // The start of the week decides which days of a fortnight belong together.
   if (repeat.frequency === 'WEEKLY' && repeat.interval > 1 && repeat.weekdays.length > 1) {
-    const hasMoved = new Set(before?.weekdays).symmetricDifference(new Set(repeat.weekdays)).size > 0;
+    const hasMoved = !hasSameDays(repeat, before);
     rule['wkst'] = weekdayOf(((old.rules[0]?.rule.weekStart ?? 1) + 3) * DAY_MS + (hasMoved ? daysMs : 0)) + 1;
   }
   const isOneWeekday = repeat.weekdays.length === 1 && before?.weekdays.length === 1;
@@ -112,7 +122,11 @@ function planRepeat(repeat: Repeat, before: Repeat | null, old: Series, shift: S
     isWeekly && isOneWeekday ? firstMs - oldFirstMs : daysMs,
     repeat.frequency === 'DAILY' ? DAY_MS : 7 * DAY_MS,
   );
-  return { ...plan, follow: (ms) => startOfDay(ms) + movedMs + timeMs, reachMs: 0 };
+  // Unless all weekdays move alike, the exceptions on a weekday that remains stay on it.
+  const movesAlike = !isWeekly || isOneWeekday || hasSameDays(repeat, shifted(before, daysMs));
+  const weeksMs = Math.trunc(movedMs / (7 * DAY_MS)) * 7 * DAY_MS;
+  const moveOf = (ms: number): number => (!movesAlike && repeat.weekdays.includes(weekdayOf(ms)) ? weeksMs : movedMs);
+  return { ...plan, follow: (ms) => startOfDay(ms) + moveOf(ms) + timeMs, reachMs: 0 };
 }
 
 function planCustom(master: Jcal, old: Series, { fromMs, to, daysMs }: Shift): Plan {

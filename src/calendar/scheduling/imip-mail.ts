@@ -5,10 +5,10 @@ import { maskedCalendar, PRIVATE_TITLE, WITH_DETAILS } from '../../mail/message/
 import { domainOf } from '../../mail/transit/outgoing/outgoing.ts';
 import { type Jcal, parameterOf, propertyOf, textOf } from '../jcal.ts';
 import { spanOf, timingOf } from '../timing.ts';
-import { toWall, UTC, zoneNamed } from '../zones.ts';
+import { readTime, toWall, UTC, zoneNamed } from '../zones.ts';
 import { meetingLimits as limits } from './limits.ts';
 import type { Meeting, Message } from './meeting.ts';
-import { addressOf, answerOf, attendeesOf } from './parts.ts';
+import { addressOf, answerOf, attendeesOf, CANCELLED_FROM } from './parts.ts';
 
 const ANSWER_TITLES = new Map([
   ['ACCEPTED', 'Accepted'],
@@ -38,7 +38,7 @@ interface MailFacts {
 export function printMail(message: Message, calendarText: string, facts: MailFacts): Buffer {
   const { id, from, sentBy, isPrivate } = facts;
   const title = isPrivate ? PRIVATE_TITLE : oneLine(textOf(message.parts[0] as Jcal, 'summary') || '(no title)');
-  const subject = `${titleOf(message)}: ${title}`;
+  const subject = `${titleOf(message, facts)}: ${title}`;
   const hasDetails = message.method === 'REQUEST';
   const calendar = isPrivate && !hasDetails ? maskedCalendar(calendarText) : calendarText;
   const lines = [
@@ -63,7 +63,16 @@ export function printMail(message: Message, calendarText: string, facts: MailFac
   return Buffer.from(lines.join('\r\n'));
 }
 
-function titleOf({ method, parts, isUpdate }: Message): string {
+/** The first day that an update cancels, in the zone of the series. */
+function cancelledFrom(series: Jcal, { meeting, zoneName = 'UTC' }: MailFacts): string | undefined {
+  const property = propertyOf(series, CANCELLED_FROM);
+  if (property === undefined) return undefined;
+  const { wallMs, zone } = readTime(property, meeting.object.root);
+  return dayFormat.format(zone === UTC ? toWall(zoneNamed(zoneName) ?? UTC, wallMs) : wallMs);
+}
+
+function titleOf({ method, parts, isUpdate, isShortening }: Message, facts: MailFacts): string {
+  if (isShortening) return `Cancelled from ${cancelledFrom(parts[0] as Jcal, facts)}`;
   if (method === 'REPLY') return ANSWER_TITLES.get(answerOf(attendeesOf(parts[0])[0])) ?? 'Reply';
   return method === 'CANCEL' ? 'Cancelled' : isUpdate ? 'Updated invitation' : 'Invitation';
 }
@@ -90,17 +99,21 @@ function mimePart(type: string, text: string): string {
 
 function readableText(subject: string, { method, parts }: Message, facts: MailFacts): string {
   const main = parts[0] as Jcal;
-  const organiser = propertyOf(main, 'organizer');
+  const [organiser, id] = [propertyOf(main, 'organizer'), propertyOf(main, 'recurrence-id')];
   const field = (label: string, text: string | undefined): string[] => (text ? [`${label}: ${oneLine(text)}`] : []);
   const times = parts.slice(0, LISTED_OCCURRENCES).flatMap((part, at) => {
     const answer = method === 'REPLY' && at > 0 ? ` (${answerOf(attendeesOf(part)[0]).toLowerCase()})` : '';
-    return field(at === 0 || propertyOf(main, 'recurrence-id') ? 'When' : 'Exception', timeOf(part, facts) + answer);
+    return field(at === 0 || id ? 'When' : 'Exception', timeOf(part, facts) + answer);
   });
   const description = facts.isPrivate ? PRIVATE_NOTE : textOf(main, 'description');
   const note = (method === 'REPLY' ? textOf(main, 'comment') : description)?.slice(0, limits.descriptionCharacters);
+  const firstDay = cancelledFrom(main, facts);
+  const isPartial = method === 'CANCEL' && id !== undefined && parameterOf(id, 'range') === undefined;
   const lines = [
     subject,
     '',
+    ...(firstDay ? [`All dates from ${firstDay} on are cancelled. The earlier ones remain.`, ''] : []),
+    ...(isPartial ? ['This cancels single dates of a series.', ''] : []),
     ...times,
     ...field('Where', facts.isPrivate ? undefined : textOf(main, 'location')),
     ...field('Organiser', organiser && `${parameterOf(organiser, 'cn') ?? ''} <${addressOf(organiser)}>`),

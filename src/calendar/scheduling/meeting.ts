@@ -9,6 +9,7 @@ import { CALENDAR_HEADER, printJcal } from '../content-lines.ts';
 import { repairMessage } from '../files/ics-message.ts';
 import { type Jcal, type JcalProperty, jcalOf, packedIn, parameterOf, propertiesOf, textOf } from '../jcal.ts';
 import { overrideFor } from '../occurrences.ts';
+import { ruleTimes } from '../rule-times.ts';
 import { Series } from '../series.ts';
 import { summarise } from '../summary.ts';
 import { spanOf, timingOf } from '../timing.ts';
@@ -28,6 +29,8 @@ export interface Message {
   readonly parts: readonly Jcal[];
   /** True for a REQUEST to attendees who have already received one. */
   readonly isUpdate?: boolean;
+  /** True for a REQUEST that changes nothing but the end of its series, which is now earlier. */
+  readonly isShortening?: boolean;
 }
 
 const repairedMessages = new BoundedMap<string, string>(meetingLimits.cachedMessages);
@@ -146,6 +149,25 @@ export class Meeting {
       this.series.rules.some(({ lastMs }, at) => lastMs > (other.rules[at]?.lastMs ?? 0)) ||
       this.series.dates.some(({ start }) => !known.has(instantOfTime(start, UTC)))
     );
+  }
+
+  /** The first occurrence after the end of the `shorter` series, if that is this one with an earlier end. */
+  firstDroppedId({ series: shorter }: Meeting): number | undefined {
+    const { timing, rules, dates, budget } = this.series;
+    if (timing === undefined || timing.start.wallMs !== shorter.timing?.start.wallMs) return undefined;
+    const endMs = Math.max(
+      ...shorter.rules.map(({ lastMs }) => lastMs),
+      ...shorter.dates.map(({ start }) => start.wallMs),
+    );
+    const later = [
+      ...rules.flatMap(({ rule, lastMs }) =>
+        ruleTimes(rule, endMs + 1, lastMs, budget)
+          .take(1)
+          .toArray(),
+      ),
+      ...dates.map(({ start }) => start.wallMs).filter((wallMs) => wallMs > endMs),
+    ];
+    return later.length === 0 ? undefined : instantOfTime({ ...timing.start, wallMs: Math.min(...later) }, UTC);
   }
 
   /**

@@ -1,5 +1,6 @@
 /** Decides which attendee gets which REQUEST or CANCEL when the organiser changes a meeting (RFC 6638 3.2.1). */
 import type { Steps } from '../../base/async/turns.ts';
+import { unlessTooMany } from '../budget.ts';
 import { type Jcal, parameterOf, propertiesOf, propertyOf, refusal } from '../jcal.ts';
 import { propertyLike } from '../zones.ts';
 import { meetingLimits as limits } from './limits.ts';
@@ -8,6 +9,7 @@ import { isMemberOf } from './organiser-copy.ts';
 import {
   addressOf,
   attendeesOf,
+  CANCELLED_FROM,
   isCancelled,
   isMailAddress,
   isServerScheduled,
@@ -46,6 +48,7 @@ interface Slot {
   readonly has: ReadonlySet<string>;
   readonly isChanged: boolean;
   readonly isRescheduled: boolean;
+  readonly isEdited?: boolean;
 }
 
 /** The attendees of a part to whom the server sends. */
@@ -89,11 +92,35 @@ export function* organiserMessages(
   for (const group of requests.values()) {
     const { requested = [], isUpdate = false } = group[0] ?? {};
     const parts = after ? requestedParts(after, new Set(requested.map(({ id }) => id))) : [];
-    messages.push({ method: 'REQUEST', recipients: group.map(({ address }) => address), parts, isUpdate });
+    const keepsSeries = isUpdate && requested[0]?.id === MASTER && before && after;
+    const isCut = keepsSeries ? markCancelledDates(parts[0] as Jcal, before, after) : false;
+    const isShortening = isCut && !requested.some(({ isRescheduled, isEdited }) => isRescheduled || isEdited);
+    messages.push({
+      method: 'REQUEST',
+      recipients: group.map(({ address }) => address),
+      parts,
+      isUpdate,
+      isShortening,
+    });
     yield;
   }
   noteStatus(after, addresses, new Set([...requests.values()].flat().map(({ address }) => address)));
   return messages;
+}
+
+/**
+ * Few programs know a CANCEL for an occurrence and the following ones, so a shortened series goes out as an update that
+ * names them. Returns false if the series is not shorter.
+ */
+function markCancelledDates(sent: Jcal, before: Meeting, after: Meeting): boolean {
+  const start = before.master && propertyOf(before.master, 'dtstart');
+  const idMs = unlessTooMany(
+    () => before.firstDroppedId(after),
+    () => undefined,
+  );
+  if (start === undefined || idMs === undefined) return false;
+  sent[1].push(propertyLike(start, before.object.root, CANCELLED_FROM, idMs));
+  return true;
 }
 
 function slotsOf(before: Meeting | undefined, after: Meeting | undefined, own: ReadonlySet<string>): Iterable<Slot> {
@@ -109,7 +136,7 @@ function slotsOf(before: Meeting | undefined, after: Meeting | undefined, own: R
     const isRescheduled = after.reschedules(part, before, earlier);
     const isShortened = id === MASTER && before.outlasts(after);
     const isEdited = textKey(part, MATTERING) !== textKey(earlier, MATTERING);
-    return { ...slot, isRescheduled, isChanged: isRescheduled || isShortened || isEdited };
+    return { ...slot, isRescheduled, isEdited, isChanged: isRescheduled || isShortened || isEdited };
   });
 }
 

@@ -17,8 +17,10 @@ import { parseWall } from '../wall-time.ts';
 import { meetingLimits } from './limits.ts';
 
 export const UNANSWERED = 'NEEDS-ACTION';
-/** The server's own properties and parameters. No client can set them, and no message carries them. */
+/** The server's own properties and parameters. No client can set them, and no copy passes them on. */
 export const INTERNAL = 'x-holdfast-';
+/** Only in the update that shortens a series: its first occurrence that no longer takes place. */
+export const CANCELLED_FROM = `${INTERNAL}cancelled-from`;
 export const TIME_PROPERTIES = ['dtstart', 'dtend', 'due', 'duration', 'recurrence-id'];
 export const SERIES_PROPERTIES = ['rrule', 'rdate', 'exdate'];
 

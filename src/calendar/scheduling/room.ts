@@ -60,7 +60,7 @@ export function refusedParts(meeting: Meeting, parts: readonly Jcal[], room: Roo
   return refused;
 }
 
-function isBookable(meeting: Meeting, part: Jcal, horizonMs: number): boolean {
+export function isBookable(meeting: Meeting, part: Jcal, horizonMs: number): boolean {
   const { series, object, parts, exclusions, master } = meeting;
   const timing = timingOf(part, object.root);
   const span = timing && spanOf(timing, UTC);
@@ -83,7 +83,8 @@ function isWeekly(rule: JcalProperty): boolean {
   return isEvery && Object.keys(parts).every((name) => WEEKLY_PARTS.includes(name));
 }
 
-function overlapsAny({ startMs, endMs }: TimeRange, busy: readonly TimeRange[]): boolean {
+/** `busy` is in order and without overlaps. */
+export function overlapsAny({ startMs, endMs }: TimeRange, busy: readonly TimeRange[]): boolean {
   let [low, high] = [0, busy.length];
   while (low < high) {
     const middle = (low + high) >> 1;

@@ -21,6 +21,7 @@ import {
   type DavMethods,
   type DavUser,
   davMethods,
+  type IgnoredEvent,
   type ListedCollection,
   type ListedObject,
   type Principal,
@@ -171,12 +172,17 @@ export class DavClient {
   }
 
   /** In the order of the addresses. Problem('number-of-matches-within-limits') */
-  async freeBusy(user: DavUser, addresses: readonly string[], range: TimeRange): Promise<Availability[]> {
+  async freeBusy(
+    user: DavUser,
+    addresses: readonly string[],
+    range: TimeRange,
+    except?: IgnoredEvent,
+  ): Promise<Availability[]> {
     const ask = async (address: string): Promise<Availability> => {
       const principal =
         address.length > davLimits.addressCharacters ? undefined : await this.findPrincipal(user, address);
       if (principal === undefined || principal.type === 'group') return 'unknown';
-      return { principal, periods: await this.call('freeBusy', { user: known, owner: principal.guid, range }) };
+      return { principal, periods: await this.call('freeBusy', { user: known, owner: principal.guid, range, except }) };
     };
     // Groups give no further right to busy time, so they are not looked up.
     const known = { ...user, groups: { guids: [], isComplete: true } };

@@ -237,7 +237,8 @@ async function conflictsOf(context: MailboxContext, { main, object }: Meeting): 
   const zoneName = context.open(DEFAULT_CALENDAR).properties['zoneName'] ?? 'UTC';
   const conflicts: (TimeRange & { summary: string })[] = [];
   if (timing === undefined) return conflicts;
-  const events = busyEvents(context, opaqueCalendars(context), spanOf(timing, floatingZoneOf(zoneName)), object.uid);
+  const itself = { uid: object.uid, owner: context.owner.guid };
+  const events = busyEvents(context, opaqueCalendars(context), spanOf(timing, floatingZoneOf(zoneName)), itself);
   for await (const { calendar, entry, event, periods } of events) {
     const [first] = periods;
     const summary = isMasked(context.open(calendar), entry) ? '' : (textOf(new Meeting(event).main, 'summary') ?? '');

@@ -81,7 +81,8 @@ async function refusals(context: MailboxContext, collection: OpenCollection, mee
       ...each,
       properties: { zoneName: zoneName ?? 'UTC', ...each.properties },
     }));
-    const busy = await busyTime(context, calendars, bookingRange(meeting, nowMs), meeting.object.uid);
+    const itself = { uid: meeting.object.uid, owner: context.owner.guid };
+    const busy = await busyTime(context, calendars, bookingRange(meeting, nowMs), itself);
     return refusedParts(meeting, parts, { nowMs, zoneName, busy });
   } catch (error) {
     if (!isProblem(error, 'number-of-matches-within-limits')) throw error;

@@ -239,7 +239,7 @@ async function keepTasks({ page, check }: Device): Promise<void> {
 
 async function findColleague({ page, other, check }: Device): Promise<void> {
   await page.getByRole('link', { name: 'Contacts', exact: true }).click();
-  await page.getByRole('searchbox').fill(other.split('@')[0]!);
+  await page.getByLabel('Search contacts').fill(other.split('@')[0]!);
   await page.locator('.contact-row a', { hasText: 'Global address list' }).click();
   await page.locator('.contact').getByRole('button', { name: 'Write a message' }).waitFor();
   await check('contacts-colleague');

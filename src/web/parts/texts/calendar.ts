@@ -46,6 +46,21 @@ export const t = defineTexts({
     'Some events are not shown, because there are too many. Choose a shorter view.',
     'Einige Termine werden nicht angezeigt, weil es zu viele sind. Wählen Sie eine kürzere Ansicht.',
   ],
+  search: ['Search events', 'Termine suchen'],
+  resultsFor: [(text: string) => `Events with “${text}”`, (text: string) => `Termine mit „${text}“`],
+  resultGroups: [
+    { coming: 'Upcoming', past: 'Past' },
+    { coming: 'Bevorstehend', past: 'Vergangen' },
+  ],
+  noResults: ['No events found', 'Keine Termine gefunden'],
+  notSearched: [
+    'Shared calendars are searched only while they are ticked.',
+    'Freigegebene Kalender werden nur durchsucht, wenn sie angehakt sind.',
+  ],
+  moreResults: [
+    'Some results are not shown. Add a word to the search.',
+    'Einige Treffer werden nicht angezeigt. Ergänzen Sie die Suche um ein Wort.',
+  ],
   moveByKeys: ['Move the focused event', 'Fokussierten Termin verschieben'],
   resizeByKeys: ['Move its end', 'Sein Ende verschieben'],
   confirmByKeys: [
@@ -99,6 +114,10 @@ export const t = defineTexts({
     'Saving sends an update to the attendees.',
     'Beim Speichern erhalten die Teilnehmer eine Aktualisierung.',
   ],
+  sendsNewSeries: [
+    'Saving sends a new invitation for these dates, which the attendees answer again.',
+    'Beim Speichern erhalten die Teilnehmer für diese Termine eine neue Einladung, die sie erneut beantworten.',
+  ],
   sendsCancellation: ['The attendees get a cancellation.', 'Die Teilnehmer erhalten eine Absage.'],
   sendsDecline: ['The organiser will be told that you declined.', 'Der Organisator erhält Ihre Ablehnung.'],
   discarded: ['Changes discarded', 'Änderungen verworfen'],
@@ -116,6 +135,20 @@ export const t = defineTexts({
   endTime: ['End time', 'Uhrzeit des Endes'],
   zone: ['Time zone', 'Zeitzone'],
   inYourZone: [(time: string) => `In your time zone: ${time}`, (time: string) => `In Ihrer Zeitzone: ${time}`],
+  inZone: [
+    (time: string, zone: string) => `${time} in the time zone ${zone}`,
+    (time: string, zone: string) => `${time} in der Zeitzone ${zone}`,
+  ],
+  movedFrom: [
+    (time: string) =>
+      `This event was moved from ${time}. The following ones keep their time unless you change it here.`,
+    (time: string) =>
+      `Dieser Termin wurde verschoben (vorher ${time}). Die folgenden behalten ihre Zeit, solange Sie sie hier nicht ändern.`,
+  ],
+  startsOnOtherDay: [
+    'The start date is not one of the days on which the series repeats. Choose other days, or another start date.',
+    'Der Beginn liegt nicht auf einem Tag, an dem sich die Serie wiederholt. Wählen Sie andere Tage oder einen anderen Beginn.',
+  ],
   showAsFree: ['Show as free', 'Als frei anzeigen'],
 
   repeat: ['Repeat', 'Wiederholung'],
@@ -191,6 +224,21 @@ export const t = defineTexts({
   available: ['Available', 'Verfügbar'],
   conflict: ['Conflict', 'Konflikt'],
   unknown: ['Unknown', 'Unbekannt'],
+  busyOn: [
+    (time: string, more: number) =>
+      `Busy on ${time}${more > 0 ? `, and on ${plural(more, 'more date', 'more dates')}` : ''}.`,
+    (time: string, more: number) =>
+      `Belegt am ${time}${more > 0 ? ` und an ${plural(more, 'weiteren Termin', 'weiteren Terminen')}` : ''}.`,
+  ],
+  comparedUntil: [(day: string) => `Checked until ${day}.`, (day: string) => `Geprüft bis ${day}.`],
+  beyondHorizon: [
+    (day: string) =>
+      `Rooms can be booked until ${day}, and beyond only every day or every week. Choose an earlier end.`,
+    (day: string) =>
+      `Räume sind bis ${day} buchbar, danach nur für jeden Tag oder jede Woche. Wählen Sie ein früheres Ende.`,
+  ],
+  freeNow: ['It has no other booking at that time now.', 'Zu dieser Zeit gibt es jetzt keine andere Buchung.'],
+  askAgain: ['Ask again', 'Erneut anfragen'],
 
   reminder: ['Reminder', 'Erinnerung'],
   reminders: ['Reminders', 'Erinnerungen'],

@@ -8,6 +8,10 @@ export const t = defineTexts({
   ],
   otherMethod: ['Event', 'Termin'],
   oneOccurrence: ['This concerns one occurrence of a series.', 'Dies betrifft einen Termin einer Serie.'],
+  cancelledFrom: [
+    (day: string) => `All dates from ${day} on are cancelled.`,
+    (day: string) => `Alle Termine ab ${day} sind abgesagt.`,
+  ],
   changed: ['Changed occurrence:', 'Geänderter Termin:'],
   states: [
     {

@@ -87,6 +87,8 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     'delete-event': change,
     'answer-event': { collection, name: event.name, key: change.key, answer: 'ACCEPTED' },
     availability: { addresses: [ANNA], range },
+    conflicts: { ...event, scope: 'series', addresses: [ANNA], changes: {} },
+    'search-events': { collection, zone: 'UTC', text: 'private' },
     contacts: { collection: card.collection },
     contact: card,
     'save-contact': { ...card, etag: null, key: 'k'.repeat(16), contact: emptyContact() },

@@ -26,6 +26,7 @@ import { OthersList, useSchedules } from './others.tsx';
 import { isShown, shownCalendars } from './preferences.ts';
 import { NotificationSwitch } from './reminders.tsx';
 import { calendarUrl, daysOf, pageFrom, parseCalendarRoute, VIEWS, type View } from './route.ts';
+import { EventSearchField, SearchResults } from './search/event-search.tsx';
 import { SmallMonth } from './small-month.tsx';
 import { editTask } from './task-commands.tsx';
 import { TaskList } from './task-list.tsx';
@@ -38,6 +39,7 @@ const DATED_VIEWS = VIEWS.filter((view) => view !== 'tasks');
 const showHelp = (): void =>
   listShortcuts({
     c: t.newEvent,
+    '/': t.search,
     t: t.today,
     'j k': t.nextPrevious,
     'd w m a': DATED_VIEWS.map((view) => t.views[view]).join(', '),
@@ -56,10 +58,10 @@ function headingOf(view: View, date: string, days: readonly string[]): string {
 export function CalendarView({ address }: { address: string }) {
   const nowMs = useNow();
   const route = parseCalendarRoute(address);
-  const { view = lastView.value, date = dayOf(nowMs) } = route;
+  const { view = lastView.value, date = dayOf(nowMs), search = '' } = route;
   const days = daysOf(view, date, firstWeekday);
-  const heading = headingOf(view, date, days);
-  const go = (to: typeof route): void => navigateTo(calendarUrl({ ...route, view, ...to }));
+  const heading = search ? t.resultsFor(search) : headingOf(view, date, days);
+  const go = (to: typeof route): void => navigateTo(calendarUrl({ ...route, view, search: '', ...to }));
   const turn = (step: number) => () => go({ date: pageFrom(view, date, step) });
   const today = (): void => go({ date: undefined });
   const create = (): void =>
@@ -92,23 +94,25 @@ export function CalendarView({ address }: { address: string }) {
       </>
     );
   };
+  const dated = isTasks ? <TaskList today={dayOf(nowMs)} /> : <Content {...{ view, date, days, nowMs }} />;
   return (
     <SectionFrame
       section="calendar"
       title={heading}
       primary={{ icon: 'plus', ...primary }}
+      tools={<EventSearchField search={search} onSearch={(text) => go({ search: text })} />}
       sidebarLabel={t.calendars}
       sidebar={sidebar}
       onShortcuts={showHelp}
     >
-      <main class="calendar" data-view={view}>
+      <main class="calendar" data-view={search ? 'agenda' : view}>
         <div class="calendar-bar">
-          {!isTasks && <Paging today={today} turn={turn} />}
+          {!isTasks && !search && <Paging today={today} turn={turn} />}
           <h1 aria-live="polite">{heading}</h1>
           <IconButton icon="print" label={t.print} onClick={() => print()} />
-          <ViewSwitch date={route.date} view={view} />
+          <ViewSwitch date={route.date} view={search ? undefined : view} />
         </div>
-        {isTasks ? <TaskList today={dayOf(nowMs)} /> : <Content view={view} date={date} days={days} nowMs={nowMs} />}
+        {search ? <SearchResults key={search} search={search} nowMs={nowMs} /> : dated}
         <KeyboardHint />
       </main>
     </SectionFrame>
@@ -127,7 +131,7 @@ function Paging({ today, turn }: { today: () => void; turn: (step: number) => ()
   );
 }
 
-function ViewSwitch({ date, view }: { date: string | undefined; view: View }) {
+function ViewSwitch({ date, view }: { date: string | undefined; view: View | undefined }) {
   return (
     <div class="view-switch">
       {VIEWS.map((each) => (

@@ -55,6 +55,10 @@ export function weekdayOf(day: string): number {
   return new Date(utcMs(day)).getUTCDay();
 }
 
+export function isInLastWeek(day: string): boolean {
+  return addDays(day, 7).slice(5, 7) !== day.slice(5, 7);
+}
+
 export function weekStart(day: string, firstWeekday: number): string {
   return addDays(day, -((weekdayOf(day) - firstWeekday + 7) % 7));
 }

@@ -1,6 +1,7 @@
 /** The dialog that shows an event, with the commands that the user has for it. */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { BusyButton } from '../../parts/focus.tsx';
 import { Icon, type IconName } from '../../parts/icon.tsx';
 import { Fault } from '../../parts/layout.tsx';
 import { t } from '../../parts/texts/calendar.ts';
@@ -11,8 +12,10 @@ import { useObserved } from '../client/observable.ts';
 import { errorText } from '../client/responses.ts';
 import { collections, idOf, labelOf } from '../collections/collections.ts';
 import { findLinks } from '../html/plain-text.ts';
+import { useRequest } from '../ui/dialog-form.tsx';
 import { openDialog } from '../ui/dialogs.tsx';
 import { AnswerBadge, Person } from './attendees.tsx';
+import { obstacleText, useConflicts } from './availability.ts';
 import {
   answerEvent,
   askScope,
@@ -22,11 +25,10 @@ import {
   titleOf,
   warningsOf,
 } from './commands.tsx';
-import { browserZone, wallTimeIn } from './dates.ts';
 import type { EventFields } from './draft.ts';
 import { editEvent, ReminderField } from './editor.tsx';
-import { type CalendarEvent, eventRef, mayChange, mayDelete, mayEdit } from './events.ts';
-import { reminderText, repeatText, spanText } from './format.ts';
+import { type CalendarEvent, eventRef, mayChange, mayDelete, mayEdit, pollAnswers } from './events.ts';
+import { reminderText, seriesText, spanText } from './format.ts';
 
 export function openDetails(event: CalendarEvent): void {
   void openDialog(titleOf(event), (close) => <Details listed={event} close={() => close()} />);
@@ -108,7 +110,7 @@ function Details({ listed, close }: { listed: CalendarEvent; close: () => void }
             .join(' · ')}
         </p>
       </Fact>
-      <Warnings event={listed} attendees={fields?.attendees} />
+      <Warnings event={event} fields={fields} whole={stored?.whole} />
       {fields && <Facts fields={fields} whole={stored.whole ?? fields} hasReminder={!mayAnswer} />}
       <Fault text={fields === null ? t.occurrenceGone : fault} />
       {fields && mayAnswer && <InvitationOptions event={event} fields={fields} reload={load} />}
@@ -171,27 +173,61 @@ function InvitationOptions(props: { event: CalendarEvent; fields: EventFields; r
   );
 }
 
-/** `attendees` are newer than the listing, so a room that has accepted since is left out. */
-function Warnings({ event, attendees }: { event: CalendarEvent; attendees: EventFields['attendees'] | undefined }) {
+/** `fields` are newer than the listing, so a room that has accepted since is left out. */
+function Warnings(props: { event: CalendarEvent } & Record<'fields' | 'whole', EventFields | null | undefined>) {
+  const { event, fields, whole } = props;
   const isKnown = (address: string): boolean => event.absentees.some((each) => each.address === address);
-  const current = attendees?.filter(
+  const current = fields?.attendees.filter(
     ({ address, isRoom, isUndelivered, answer }) =>
       isUndelivered || (answer === 'DECLINED' && (isRoom || isKnown(address))),
   );
   const absentees = event.notifies && event.state !== 'cancelled' ? (current ?? event.absentees) : [];
-  return warningsOf({ ...event, absentees }).map((text) => (
-    <p key={text} class="notice bad">
-      {text}.
-    </p>
+  const texts = warningsOf({ ...event, absentees });
+  const hasDeclinedAll = (address: string): boolean =>
+    whole?.attendees.some((each) => each.address === address && each.answer === 'DECLINED') === true;
+  return absentees.map(({ address, isUndelivered }, at) => (
+    <div key={address} class="notice bad room-refusal">
+      <p>{texts[at]}.</p>
+      {fields && !isUndelivered && (
+        <RoomRefusal event={event} address={address} scope={hasDeclinedAll(address) ? 'series' : 'occurrence'} />
+      )}
+    </div>
   ));
+}
+
+/** The reason is found anew, so that the organiser also learns when the room has become free. */
+function RoomRefusal(props: { event: CalendarEvent; address: string; scope: 'series' | 'occurrence' }) {
+  const { event, address, scope } = props;
+  const edited = { ...eventRef(event), scope, recurrenceIdMs: event.recurrenceIdMs };
+  const conflicts = useConflicts([address], { ...edited, changes: {} }).get(address);
+  const { isBusy, fault, run } = useRequest();
+  const ask = async (): Promise<void> => {
+    const request = { ...edited, version: event.version, key: crypto.randomUUID() };
+    await callAction('save-event', { ...request, changes: { askAgain: [address] } }).finally(pollAnswers);
+  };
+  if (
+    conflicts === undefined ||
+    ((scope === 'occurrence' || event.recurrenceIdMs === undefined) && event.endMs < Date.now())
+  )
+    return null;
+  return (
+    <>
+      {conflicts && <p>{obstacleText(conflicts) || t.freeNow}</p>}
+      {mayEdit(event) && (
+        <BusyButton class="small" isBusy={isBusy} onClick={() => run(ask)}>
+          {t.askAgain}
+        </BusyButton>
+      )}
+      <Fault text={fault} />
+    </>
+  );
 }
 
 function Facts({ fields, whole, hasReminder }: { fields: EventFields; whole: EventFields; hasReminder: boolean }) {
   const { organiser, attendees, reminderMinutes } = fields;
-  const firstDay = wallTimeIn(whole.time.zone ?? browserZone(), whole.time.startMs).slice(0, 10);
   return (
     <>
-      <Fact icon="refresh">{repeatText(whole, firstDay)}</Fact>
+      <Fact icon="refresh">{seriesText(whole)}</Fact>
       <Fact icon="place">{withLinks(fields.location)}</Fact>
       <Fact icon="group">
         {attendees.length > 0 && (

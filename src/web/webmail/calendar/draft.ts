@@ -7,6 +7,7 @@ import {
   daysBetween,
   instantIn,
   isDay,
+  isInLastWeek,
   lastDayOf,
   type Span,
   spanOfDays,
@@ -90,6 +91,13 @@ export function mergeDrafts(base: Draft, own: Draft, other: Draft): Draft {
   return { ...merge(base, own, other), ...times(isMoved ? own : other), attendees };
 }
 
+/** Whether the user has chosen a start date on which the series would not take place. */
+export function startsOnOtherDay(before: Draft, { repeat, startDay }: Draft): boolean {
+  if (repeat === null || !isDay(startDay) || (before.repeat !== null && startDay === before.startDay)) return false;
+  if (repeat.frequency === 'WEEKLY') return !repeat.weekdays.includes(weekdayOf(startDay));
+  return repeat.frequency !== 'DAILY' && repeat.by === 'lastWeekday' && !isInLastWeek(startDay);
+}
+
 /** Only what differs, so that the server keeps the rest. With `isNew` everything is sent. */
 export function changesOf(before: Draft, after: Draft, isNew: boolean): Changes {
   const differs = (...keys: (keyof Draft)[]): boolean =>
@@ -97,7 +105,10 @@ export function changesOf(before: Draft, after: Draft, isNew: boolean): Changes 
   const plain = (['title', 'location', 'notes', 'isPrivate', 'isFree', 'reminderMinutes'] as const).filter((key) =>
     differs(key),
   );
-  const isMoved = differs('isAllDay', 'zone', 'startDay', 'startTime', 'endDay', 'endTime');
+  // A moved occurrence that no longer repeats must not return to its usual time.
+  const staysAlone = before.later?.usualTime !== undefined && after.repeat === null && after.customRule === null;
+  const isMoved = staysAlone || differs('isAllDay', 'zone', 'startDay', 'startTime', 'endDay', 'endTime');
+  const keepsDays = before.later?.usualTime !== undefined && !differs('startDay');
   const span = spanOf(after);
   const roleOf = ({ attendees }: Draft, address: string) =>
     attendees.find((one) => one.address === address)?.isOptional;
@@ -107,13 +118,18 @@ export function changesOf(before: Draft, after: Draft, isNew: boolean): Changes 
   const uninvite = before.attendees
     .map(({ address }) => address)
     .filter((address) => roleOf(after, address) === undefined);
+  const askAgain = after.attendees
+    .filter(({ address, answer }) => answer === '' && roleOf(before, address) !== undefined)
+    .map(({ address }) => address);
   return {
     ...Object.fromEntries(plain.map((key) => [key, after[key]])),
-    ...(isMoved && span && { time: { ...span, ...(differs('zone') && { zone: after.zone }) } }),
+    ...(isMoved &&
+      span && { time: { ...span, ...(differs('zone') && { zone: after.zone }), ...(keepsDays && { keepsDays }) } }),
     // With a new time the form's rule is sent again, so that the series is what the form shows.
     ...((differs('repeat', 'customRule') || (isMoved && after.repeat !== null)) && { repeat: after.repeat }),
     ...(invite.length > 0 && { invite }),
     ...(uninvite.length > 0 && { uninvite }),
+    ...(askAgain.length > 0 && { askAgain }),
   };
 }
 

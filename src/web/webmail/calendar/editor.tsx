@@ -24,9 +24,10 @@ import {
   mergeDrafts,
   sendsMail,
   spanOf,
+  startsOnOtherDay,
 } from './draft.ts';
 import { ownerIsReminded } from './due-reminders.ts';
-import { type CalendarEvent, eventRef, reloadEvents } from './events.ts';
+import { type CalendarEvent, eventRef, pollAnswers, reloadEvents } from './events.ts';
 import { reminderText } from './format.ts';
 import { calendarLimits as limits } from './limits.ts';
 import { isShown, setShown } from './preferences.ts';
@@ -96,18 +97,32 @@ async function open(editing: Editing): Promise<void> {
     showToast({ text: t.discarded, undo: () => void open(editing) });
 }
 
+function refOf({ event, name, scope, calendar }: Editing) {
+  const recurrenceIdMs = scope === 'series' ? undefined : event?.recurrenceIdMs;
+  return { ...eventRef(event ?? { calendar: calendar.value, name }), recurrenceIdMs };
+}
+
+/** What saving sends, if anything. */
+function mailNote({ event, before, draft, calendar }: Editing): string | false {
+  const changes = changesOf(before, draft.value, event === undefined);
+  if (!event?.notifies) return sendsMail(changes, false) && t.sendsInvitations;
+  const needsOwnSeries =
+    calendar.value.name !== event.calendar.name || ['time', 'repeat', 'isPrivate'].some((key) => key in changes);
+  const { later } = before;
+  const splits = later?.splits && (needsOwnSeries || (!later.keepsAnswers && Object.keys(changes).length > 0));
+  return splits ? t.sendsNewSeries : sendsMail(changes, true) && t.sendsUpdate;
+}
+
 async function save(editing: Editing): Promise<void> {
-  const { event, name, scope, before, status } = editing;
+  const { event, scope, before, status } = editing;
   const [draft, calendar] = [editing.draft.value, editing.calendar.value];
   if (spanOf(draft) === undefined) return status.set({ phase: 'editing', fault: t.endBeforeStart });
+  if (startsOnOtherDay(before, draft)) return status.set({ phase: 'editing', fault: t.startsOnOtherDay });
   if (draft.isPrivate && calendar.privateEvents === 'none')
     return status.set({ phase: 'editing', fault: t.cannotBePrivate });
   const changes = changesOf(before, draft, event === undefined);
   const moveTo = event && calendar.name !== event.calendar.name ? calendar.name : undefined;
-  const ref = {
-    ...eventRef(event ?? { calendar, name }),
-    recurrenceIdMs: scope === 'series' ? undefined : event?.recurrenceIdMs,
-  };
+  const ref = refOf(editing);
   const remindsOwner = event ? undefined : ownerIsReminded(calendar, editing.remindsOwner.value);
   const input = JSON.stringify([ref, changes, moveTo, remindsOwner]);
   if (editing.last?.input !== input) editing.last = { input, key: crypto.randomUUID() };
@@ -134,15 +149,13 @@ async function save(editing: Editing): Promise<void> {
   editing.close?.();
   if (!isShown(calendar)) setShown(calendar, true);
   await reloadEvents(calendar);
-  // Rooms answer within moments.
-  if (draft.attendees.length > 0)
-    for (const delayMs of limits.answerPollsMs) setTimeout(() => void collections.refresh(), delayMs);
+  if (draft.attendees.length > 0) pollAnswers();
 }
 
 /** The form of an event that has been deleted becomes that of a new one. */
 function rebase(editing: Editing, { value, version }: StoredEvent): void {
   const own = editing.draft.value;
-  const draft = value ? mergeDrafts(editing.before, own, value) : { ...own, customRule: null };
+  const draft = value ? mergeDrafts(editing.before, own, value) : { ...own, customRule: null, later: undefined };
   if (value === undefined)
     Object.assign(editing, { event: undefined, name: `${crypto.randomUUID()}.ics`, scope: 'series' });
   Object.assign(editing, { before: value ?? { ...draft, attendees: [] }, version });
@@ -183,10 +196,7 @@ function EventForm({ editing }: { editing: Editing }) {
   const privacy = event && calendar.privateEvents === 'create' ? 'none' : calendar.privateEvents;
   // A tick from another calendar stays until the user removes it.
   const offersPrivate = scope !== 'occurrence' && (privacy !== 'none' || draft.isPrivate);
-  const changes = changesOf(before, draft, event === undefined);
-  // Any change to the later part splits the series.
-  const splits = scope === 'following' && event?.notifies === true && Object.keys(changes).length > 0;
-  const sends = splits || sendsMail(changes, event?.notifies === true);
+  const sends = mailNote(editing);
   const submit = (submitted: Event): void => {
     submitted.preventDefault();
     if (phase === 'editing') void save(editing);
@@ -218,12 +228,12 @@ function EventForm({ editing }: { editing: Editing }) {
         {draft.isPrivate && privacy === 'none' && !fault && <p class="notice weak">{t.cannotBePrivate}</p>}
       </div>
       <div>
-        <Attendees draft={draft} before={before} update={update} calendar={calendar} event={event} />
+        <Attendees {...{ draft, before, update, calendar, event }} edited={{ ...refOf(editing), scope }} />
         <TextField label={t.notes} rows={5} maxLength={limits.notesCharacters} {...field('notes')} />
       </div>
       <div class="event-form-foot">
         <Fault text={fault} />
-        <p class="quiet">{sends && (event?.notifies ? t.sendsUpdate : t.sendsInvitations)}</p>
+        <p class="quiet">{sends}</p>
         <div class="actions">
           <button type="button" onClick={() => editing.close?.()}>
             {common.cancel}

@@ -13,10 +13,12 @@ interface Props {
   readonly event: CalendarEvent;
   /** In a day's hours, in a row of days, or in the agenda. */
   readonly shape: 'box' | 'bar' | 'row';
+  /** For a row that stands under no day. */
+  readonly hasDate?: boolean;
   readonly style?: Readonly<Record<string, string | number>>;
 }
 
-export function EventButton({ event, shape, style }: Props) {
+export function EventButton({ event, shape, hasDate, style }: Props) {
   const { state, location, calendar } = event;
   const stateText = state !== 'confirmed' && t.states[state];
   const warnings = warningsOf(event);
@@ -30,7 +32,11 @@ export function EventButton({ event, shape, style }: Props) {
     else handlers.onKeyDown?.(press);
   };
   const time =
-    shape === 'bar' ? formats.time.format(event.startMs) : isLong(event) ? spanText(event) : timesText(event);
+    shape === 'bar'
+      ? formats.time.format(event.startMs)
+      : hasDate || isLong(event)
+        ? spanText(event)
+        : timesText(event);
   return (
     <button
       type="button"
@@ -53,7 +59,7 @@ export function EventButton({ event, shape, style }: Props) {
         {event.isPrivate && calendar.access !== 'freeBusy' && <Icon name="lock" />}
         {titleOf(event)}
       </strong>
-      {event.isAllDay ? shape === 'row' && <time>{t.allDay}</time> : <time>{time}</time>}
+      {event.isAllDay && !hasDate ? shape === 'row' && <time>{t.allDay}</time> : <time>{time}</time>}
       {shape !== 'bar' && location && <span>{isRoomLost ? <s>{location}</s> : location}</span>}
       {warnings.map((text) => (
         <span key={text} class={shape === 'row' ? 'badge bad' : 'unseen'}>

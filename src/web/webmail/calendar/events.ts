@@ -57,6 +57,15 @@ export async function reloadEvents({ owner }: Collection): Promise<void> {
   await queues.get(owner);
 }
 
+/** Rooms answer within moments, and no event announces the changes in a shared calendar. */
+export function pollAnswers(): void {
+  for (const delayMs of limits.answerPollsMs) setTimeout(() => void collections.refresh(), delayMs);
+}
+
+export function inCalendar(calendar: Collection, events: Listed['events']): CalendarEvent[] {
+  return events.map((event) => ({ ...event, calendar, id: [idOf(calendar), event.name, event.recurrenceIdMs].join() }));
+}
+
 /** In order of their start. A failed request is repeated with the next refresh of the collections. */
 export function useEvents(calendars: readonly Collection[], days: readonly string[]) {
   const wanted = [collections.version, timeOn(days[0]!), days.length, ...calendars.map(idOf)].join();
@@ -69,13 +78,7 @@ export function useEvents(calendars: readonly Collection[], days: readonly strin
   }, [wanted]);
   return useMemo(() => {
     const all = calendars.map((calendar) => ({ calendar, ...listingOf(calendar, days) }));
-    const events = all.flatMap(({ calendar, response }) =>
-      (response?.events ?? []).map((event) => ({
-        ...event,
-        calendar,
-        id: [idOf(calendar), event.name, event.recurrenceIdMs].join(),
-      })),
-    );
+    const events = all.flatMap(({ calendar, response }) => inCalendar(calendar, response?.events ?? []));
     return {
       events: events.sort((one, other) => one.startMs - other.startMs || Number(other.isAllDay) - Number(one.isAllDay)),
       isLoading: all.some(({ response, error }) => response === undefined && error === undefined),

@@ -1,7 +1,7 @@
 /** Dates, times and repetitions in words, in the browser's locale. */
 import { t } from '../../parts/texts/calendar.ts';
 import { locale } from '../../parts/texts/catalogue.ts';
-import { addDays, DAY_MINUTES, isDay, lastDayOf, type Span, timeOn, weekdayOf } from './dates.ts';
+import { addDays, browserZone, DAY_MINUTES, dayOf, isDay, lastDayOf, type Span, timeOn, weekdayOf } from './dates.ts';
 import type { EventFields, Repeat } from './draft.ts';
 
 /** An `Intl` format keeps the zone of its creation, but a laptop may change its zone while the page is open. */
@@ -106,4 +106,13 @@ export function repeatText({ repeat, customRule }: Pick<EventFields, 'repeat' | 
   const names = t.onDate(lists.format(inOrder.map((weekday) => weekdayName(weekday))));
   const days = frequency === 'DAILY' ? '' : ` ${frequency === 'WEEKLY' ? names : monthDayText(repeat, day)}`;
   return [t.every(frequency, interval) + days, endText(count, until)].filter(Boolean).join(', ');
+}
+
+/** A rule's days are those of its own zone, so that zone and its time are named if the reader has another. */
+export function seriesText(series: Pick<EventFields, 'repeat' | 'customRule' | 'time' | 'ruleStart'>): string {
+  const { time, ruleStart } = series;
+  const text = repeatText(series, ruleStart?.wallTime.slice(0, 10) ?? dayOf(time.startMs));
+  if (text === '' || ruleStart === undefined || ruleStart.zone === browserZone()) return text;
+  const clock = formats.time.format(new Date(PLAIN_DAY + ruleStart.wallTime.slice(10)));
+  return `${text} (${t.inZone(clock, ruleStart.zone.replaceAll('_', ' '))})`;
 }

@@ -27,6 +27,7 @@ export const calendarLimits = {
   availabilityDays: 60,
   /** A delay, because the field passes through several other dates while the user types one. */
   availabilityDelayMs: 150,
+  conflictsDelayMs: 500,
   /** When to poll for answers after a meeting is saved. */
   answerPollsMs: [1_500, 4_000, 10_000],
   /** An alarm is shown at most this long before its event. */

@@ -1,4 +1,5 @@
 /** The calendar's URLs, such as `#calendar?view=week&date=2027-03-28`, and the days that each shows. */
+import { limits as webmailLimits } from '../limits.ts';
 import { addDays, daysBetween, daysFrom, isDay, monthStart, weekStart } from './dates.ts';
 import { calendarLimits as limits } from './limits.ts';
 
@@ -10,17 +11,25 @@ interface CalendarRoute {
   readonly view?: View | undefined;
   /** `YYYY-MM-DD` */
   readonly date?: string | undefined;
+  /** Its results cover the view. */
+  readonly search?: string | undefined;
 }
 
-export function calendarUrl({ view, date }: CalendarRoute): string {
-  const query = new URLSearchParams({ ...(view && { view }), ...(date && { date }) }).toString();
+export function calendarUrl({ view, date, search }: CalendarRoute): string {
+  const query = new URLSearchParams({
+    ...(view && { view }),
+    ...(date && { date }),
+    ...(search && { search }),
+  }).toString();
   return query === '' ? '#calendar' : `#calendar?${query}`;
 }
 
 export function parseCalendarRoute(hash: string): CalendarRoute {
   const values = new URLSearchParams(hash.slice('#calendar'.length));
   const date = values.get('date') ?? '';
-  return { view: VIEWS.find((view) => view === values.get('view')), date: isDay(date) ? date : undefined };
+  const search = values.get('search')?.slice(0, webmailLimits.searchCharacters);
+  const view = VIEWS.find((each) => each === values.get('view'));
+  return { view, date: isDay(date) ? date : undefined, ...(search && { search }) };
 }
 
 export function daysOf(view: View, date: string, firstWeekday: number): string[] {

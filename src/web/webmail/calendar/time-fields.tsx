@@ -3,8 +3,8 @@ import type { InputHTMLAttributes } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
 import { t } from '../../parts/texts/calendar.ts';
 import { CheckField, ChoiceField } from '../../self-service/forms.tsx';
-import { addDays, browserZone, isDay, weekdayOf } from './dates.ts';
-import { type Draft, type Repeat, spanOf, withStart } from './draft.ts';
+import { addDays, browserZone, isDay, isInLastWeek, wallTimeIn, weekdayOf } from './dates.ts';
+import { type Draft, type Repeat, spanOf, startsOnOtherDay, withStart } from './draft.ts';
 import { firstWeekday, formats, monthDayText, repeatText, spanText, weekdayName } from './format.ts';
 
 export interface DraftProps {
@@ -58,6 +58,7 @@ export function TimeFields({ draft, update }: DraftProps) {
         )}
       </div>
       {span && !isAllDay && zone !== browserZone() && <p class="quiet">{t.inYourZone(spanText(span))}</p>}
+      {draft.later?.usualTime && <p class="quiet">{t.movedFrom(spanText(draft.later.usualTime))}</p>}
     </>
   );
 }
@@ -66,7 +67,10 @@ const FREQUENCIES = ['DAILY', 'WEEKLY', 'MONTHLY', 'YEARLY'] as const;
 
 export function RepeatFields({ draft, before, update }: DraftProps & { before: Draft }) {
   const { repeat, customRule } = draft;
-  const day = isDay(draft.startDay) ? draft.startDay : before.startDay;
+  const shownDay = isDay(draft.startDay) ? draft.startDay : before.startDay;
+  // A moved occurrence does not move the days of its series.
+  const usual = shownDay === before.startDay ? before.later?.usualTime : undefined;
+  const day = usual ? wallTimeIn(usual.isAllDay ? browserZone() : draft.zone, usual.startMs).slice(0, 10) : shownDay;
   const choices = [
     ['', t.noRepeat] as const,
     ...FREQUENCIES.map((frequency) => [frequency, t.frequencies[frequency]] as const),
@@ -101,6 +105,7 @@ export function RepeatFields({ draft, before, update }: DraftProps & { before: D
       {repeat && <RepeatDays repeat={repeat} day={day} change={change} />}
       {repeat && <RepeatEnd repeat={repeat} day={day} change={change} />}
       {(repeat ?? customRule) && <p class="quiet">{repeatText(draft, day)}</p>}
+      {startsOnOtherDay(before, draft) && <p class="notice weak">{t.startsOnOtherDay}</p>}
     </>
   );
 }
@@ -115,8 +120,7 @@ function RepeatDays({ repeat, day, change }: RepeatProps) {
   const { frequency, weekdays, by } = repeat;
   if (frequency === 'DAILY') return null;
   if (frequency !== 'WEEKLY') {
-    const mayBeLast =
-      by === 'lastWeekday' || (addDays(day, 7).slice(5, 7) !== day.slice(5, 7) && Number(day.slice(8)) <= 28);
+    const mayBeLast = by === 'lastWeekday' || (isInLastWeek(day) && Number(day.slice(8)) <= 28);
     const kinds: Repeat['by'][] = mayBeLast ? ['date', 'weekday', 'lastWeekday'] : ['date', 'weekday'];
     const choices = kinds.map((kind) => [kind, monthDayText({ frequency, by: kind }, day)] as const);
     return <ChoiceField label={t.repeatOn} choices={choices} value={by} onChange={(kind) => change({ by: kind })} />;

@@ -50,7 +50,7 @@ export function suggestionKey(suggestion: EmailAddress | Group): string {
   return 'email' in suggestion ? suggestion.email : `${suggestion.label} ${suggestion.addresses[0]?.email}`;
 }
 
-export function useSuggestions(typed: string, chosen: readonly EmailAddress[]): EmailAddress[] {
+function useSuggestions(typed: string, chosen: readonly EmailAddress[]): EmailAddress[] {
   const shown = useRef<EmailAddress[]>([]);
   const colleagues = useAddressListMatches(typed).map(({ name, address: email }) => ({
     name: name === email ? null : name,

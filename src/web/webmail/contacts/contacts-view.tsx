@@ -1,5 +1,5 @@
 /** The contacts view: address books, the list of one of them and a contact, as the URL selects them. */
-import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { Icon, type IconName } from '../../parts/icon.tsx';
 import { t as names } from '../../parts/texts/collections.ts';
 import { t as common } from '../../parts/texts/common.ts';
@@ -10,12 +10,12 @@ import { useObserved } from '../client/observable.ts';
 import { addressList, bookOf } from '../collections/address-books.ts';
 import { collectionCommands, createCollection } from '../collections/collection-commands.tsx';
 import { type Collection, collections, idOf, labelOf, mayWrite, useCollections } from '../collections/collections.ts';
-import { limits } from '../limits.ts';
 import { SectionFrame } from '../section-frame.tsx';
 import { listShortcuts } from '../shortcut-help.tsx';
 import { type Command, IconButton, MenuButton } from '../ui/controls.tsx';
 import { Pending, Placeholder } from '../ui/placeholder.tsx';
 import { navigateTo } from '../ui/routes.ts';
+import { SearchField } from '../ui/search-field.tsx';
 import { useShortcuts } from '../ui/shortcuts.ts';
 import { EMPTY_CONTACT } from './contact.ts';
 import { createContact } from './contact-commands.tsx';
@@ -29,6 +29,8 @@ function showShortcuts(): void {
   const moving = { '/': t.search, 'j k': t.nextPrevious, 'u Esc': mail.back };
   listShortcuts({ c: t.newContact, ...moving, e: t.edit, '#': actionLabels.delete });
 }
+
+const focusFirst = (): void => document.querySelector<HTMLElement>('.contact-row a')?.focus();
 
 export function ContactsView({ address }: { address: string }) {
   const route = new URLSearchParams(address.slice('#contacts'.length));
@@ -56,7 +58,7 @@ export function ContactsView({ address }: { address: string }) {
       section="contacts"
       title={title}
       primary={{ icon: 'plus', label: t.newContact, onClick: () => void create() }}
-      tools={<SearchField text={search} onChange={onSearch} />}
+      tools={<SearchField label={t.search} text={search} onChange={onSearch} onSubmit={focusFirst} />}
       onShortcuts={showShortcuts}
       sidebarLabel={t.addressBooks}
       sidebar={(close) => (
@@ -83,32 +85,6 @@ export function ContactsView({ address }: { address: string }) {
         )}
       </main>
     </SectionFrame>
-  );
-}
-
-function SearchField({ text, onChange }: { text: string; onChange: (text: string) => void }) {
-  const input = useRef<HTMLInputElement>(null);
-  useShortcuts({ '/': () => input.current?.focus() });
-  const submit = (event: Event): void => {
-    event.preventDefault();
-    document.querySelector<HTMLElement>('.contact-row a')?.focus();
-  };
-  return (
-    <search class="mail-search">
-      <form onSubmit={submit}>
-        <Icon name="search" />
-        <input
-          ref={input}
-          type="search"
-          aria-label={t.search}
-          placeholder={t.search}
-          maxLength={limits.searchCharacters}
-          value={text}
-          onInput={(event) => onChange(event.currentTarget.value)}
-        />
-        {text && <IconButton icon="close" label={mail.clearSearch} onClick={() => onChange('')} />}
-      </form>
-    </search>
   );
 }
 

@@ -6,9 +6,9 @@ import { t as events } from '../../parts/texts/calendar.ts';
 import { t } from '../../parts/texts/invitation.ts';
 import type { OutputOf } from '../../self-service/server.ts';
 import { AnswerBadge, Person } from '../calendar/attendees.tsx';
-import { browserZone, dayOf, wallTimeIn } from '../calendar/dates.ts';
+import { browserZone, dayOf } from '../calendar/dates.ts';
 import { Fact, withLinks } from '../calendar/details.tsx';
-import { repeatText, spanText } from '../calendar/format.ts';
+import { formats, seriesText, spanText } from '../calendar/format.ts';
 import { calendarUrl } from '../calendar/route.ts';
 import { callAction } from '../client/actions.ts';
 import { download } from '../client/blobs.ts';
@@ -119,17 +119,17 @@ export function InvitationCard({
 }
 
 function Facts({ invitation }: { invitation: Invitation }) {
-  const { time, series, recurrenceIdMs, location, organiser, reply } = invitation;
-  const firstDay = series && wallTimeIn(series.time.zone ?? browserZone(), series.time.startMs).slice(0, 10);
+  const { time, series, recurrenceIdMs, location, organiser, reply, cancelledFromMs } = invitation;
   const person = ({ name, address }: { name: string; address: string }) => (
     <Person name={withoutDirectionMarks(name)} address={withoutDirectionMarks(address)} />
   );
   return (
     <>
+      {cancelledFromMs !== undefined && (
+        <p class="letter-notice bad">{t.cancelledFrom(formats.date.format(cancelledFromMs))}</p>
+      )}
       <Fact icon="calendar">{time && spanText(time)}</Fact>
-      <Fact icon="refresh">
-        {series ? repeatText(series, firstDay!) : recurrenceIdMs !== undefined && t.oneOccurrence}
-      </Fact>
+      <Fact icon="refresh">{series ? seriesText(series) : recurrenceIdMs !== undefined && t.oneOccurrence}</Fact>
       {invitation.changed.map((span) => (
         <Fact key={span.startMs} icon="edit">
           {t.changed} {spanText(span)}

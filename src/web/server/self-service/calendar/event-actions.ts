@@ -1,17 +1,18 @@
 /** The webmail's actions for events and tasks. All can be repeated. The iCalendar libraries are loaded on first use. */
-import { list, text } from '../../../../base/wire/schemas.ts';
-import { MAX_ADDRESS_BYTES } from '../../../../mail/limits.ts';
 import { action, davUser } from './dav-user.ts';
-import { range, eventRequests as requests } from './event-requests.ts';
+import { eventRequests as requests } from './event-requests.ts';
 import { calendarActionLimits as limits } from './limits.ts';
 
 const reading = () => import('./read-events.ts');
 const writing = () => import('./write-events.ts');
 const splitting = () => import('./split-event.ts');
+const planning = () => import('./conflicts.ts');
+const searching = () => import('./search-events.ts');
 const tasks = () => import('./tasks.ts');
 
 export const eventActions = {
   events: action(requests.list, async (visit, given) => (await reading()).listEvents(visit, given)),
+  'search-events': action(requests.search, async (visit, given) => (await searching()).searchEvents(visit, given)),
   event: action(requests.read, async (visit, given) => (await reading()).eventDetails(visit, given)),
   'save-event': action(requests.save, async (visit, given) =>
     given.scope === 'following'
@@ -27,15 +28,8 @@ export const eventActions = {
   'delete-task': action(requests.removeTask, async (visit, given) => (await tasks()).deleteTask(visit, given)),
 
   /** The results are in the order of the addresses. */
-  availability: action(
-    { addresses: list(text(MAX_ADDRESS_BYTES), limits.availabilityAddresses), range },
-    async (visit, given) => {
-      const found = await visit.dav.freeBusy(davUser(visit), given.addresses, given.range);
-      return found.map((each) =>
-        typeof each === 'string' ? null : { isRoom: each.principal.type === 'room', periods: each.periods },
-      );
-    },
-  ),
+  availability: action(requests.availability, async (visit, given) => (await planning()).availability(visit, given)),
+  conflicts: action(requests.conflicts, async (visit, given) => (await planning()).findConflicts(visit, given)),
   /** The rooms in the global address list. */
   rooms: action({}, async (visit) => {
     const found = await visit.addressList.search(davUser(visit), '', limits.rooms, 'room');

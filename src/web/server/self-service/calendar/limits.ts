@@ -23,5 +23,13 @@ export const calendarActionLimits = {
   /** The missing attendees that a listing names for one event. */
   absentees: 5,
   availabilityAddresses: 50,
+  /** How far a series is compared with a person's busy time, and the longest range of one request for a room's. */
+  comparedMs: 366 * DAY_MS,
+  busyRangeMs: 730 * DAY_MS,
+  searchCharacters: 500,
+  /** The results from one calendar. */
+  foundEvents: 200,
+  /** A series is expanded in these growing ranges until one has an occurrence that matches. */
+  searchRangesMs: [32 * DAY_MS, 400 * DAY_MS, 36_600 * DAY_MS],
   rooms: 100,
 } as const;

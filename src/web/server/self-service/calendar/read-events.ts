@@ -2,14 +2,14 @@
 import { setImmediate } from 'node:timers/promises';
 import { isProblem, Problem } from '../../../../base/problem.ts';
 import { type CalendarObject, parseCalendarObject } from '../../../../calendar/calendar-object.ts';
-import type { Editor } from '../../../../calendar/editing/edit-event.ts';
+import { type Editor, plainIdsBefore } from '../../../../calendar/editing/edit-event.ts';
 import { knownZone } from '../../../../calendar/editing/event-times.ts';
-import type { Attendee } from '../../../../calendar/editing/fields.ts';
+import type { Attendee, EventFields } from '../../../../calendar/editing/fields.ts';
 import { alarmReader, attendeeOf, isPrivate, readEvent, standingOf } from '../../../../calendar/editing/read-event.ts';
-import { followingPart } from '../../../../calendar/editing/split-series.ts';
+import { followingPart, isFirstOccurrence } from '../../../../calendar/editing/split-series.ts';
 import type { TimeRange } from '../../../../calendar/filter-schema.ts';
 import { type Jcal, jcalOf, propertiesOf, textOf } from '../../../../calendar/jcal.ts';
-import { occurrences } from '../../../../calendar/occurrences.ts';
+import { type Occurrence, occurrences } from '../../../../calendar/occurrences.ts';
 import type { Zone } from '../../../../calendar/zones.ts';
 import type { DavClient } from '../../../../dav/front/dav-client.ts';
 import type { ListedObject, Target } from '../../../../dav/protocol.ts';
@@ -51,9 +51,21 @@ export async function eventDetails(visit: Visit, { collection, name, recurrenceI
 }
 
 /** The series from this occurrence on. Null if it cannot be split there. */
-function readFollowing(object: CalendarObject, recurrenceIdMs: number, zone: Zone) {
+function readFollowing(object: CalendarObject, recurrenceIdMs: number, zone: Zone): EventFields | null {
   try {
-    return readEvent(followingPart(object, recurrenceIdMs, object.uid, []), undefined, zone).whole;
+    const { whole, occurrence } = readEvent(
+      followingPart(object, recurrenceIdMs, object.uid, []),
+      recurrenceIdMs,
+      zone,
+    );
+    if (whole === null) return null;
+    const { startMs, endMs, isAllDay } = occurrence?.time ?? whole.time;
+    const isMoved = startMs !== whole.time.startMs || endMs !== whole.time.endMs;
+    const splits = !isFirstOccurrence(object, recurrenceIdMs);
+    const keepsAnswers = plainIdsBefore(object, recurrenceIdMs) !== undefined;
+    const time = { ...whole.time, startMs, endMs, isAllDay };
+    const { attendees } = readEvent(object, undefined, zone).whole ?? whole;
+    return { ...whole, time, attendees, later: { splits, keepsAnswers, usualTime: isMoved ? whole.time : undefined } };
   } catch (error) {
     if (isProblem(error)) return null;
     throw error;
@@ -61,7 +73,7 @@ function readFollowing(object: CalendarObject, recurrenceIdMs: number, zone: Zon
 }
 
 /** Tells rooms from people. Many clients do not mark a room with CUTYPE. */
-export async function roomTest(visit: Visit): Promise<(attendee: Attendee) => boolean> {
+export async function roomTest(visit: Visit): Promise<(attendee: Pick<Attendee, 'address' | 'isRoom'>) => boolean> {
   const rooms = await visit.addressList.search(davUser(visit), '', limits.rooms, 'room').catch((error: unknown) => {
     if (isProblem(error)) return [];
     throw error;
@@ -71,7 +83,7 @@ export async function roomTest(visit: Visit): Promise<(attendee: Attendee) => bo
 }
 
 /** Keeps the absentees that the organiser must act on: rooms that have declined, and everyone who was not reached. */
-async function withNotableAbsentees(visit: Visit, events: ReturnType<typeof expand>) {
+export async function withNotableAbsentees(visit: Visit, events: ReturnType<typeof expand>) {
   if (events.every(({ absentees }) => absentees.length === 0)) return events;
   const isRoom = await roomTest(visit);
   const notable = (absentees: readonly Attendee[]) =>
@@ -110,8 +122,24 @@ export async function listEvents(visit: Visit, { collection, range, zone }: Even
   return await result(failed === 0);
 }
 
-function expand(listed: ListedObject, view: { range: TimeRange; zone: Zone; addresses: readonly string[] }) {
+/** `addresses` are those of the calendar's owner. */
+interface View {
+  readonly zone: Zone;
+  readonly addresses: readonly string[];
+}
+
+function expand(listed: ListedObject, view: View & { readonly range: TimeRange }) {
   const object = parseCalendarObject(listed.text ?? '');
+  const found = occurrences(object, view.range, view.zone).slice(0, limits.occurrencesOfSeries + 1);
+  return describeOccurrences(listed, object, found, view);
+}
+
+export function describeOccurrences(
+  listed: ListedObject,
+  object: CalendarObject,
+  found: readonly Occurrence[],
+  view: View,
+) {
   const stored = { name: listed.name, version: versionOf(listed), isMasked: listed.isMasked === true };
   const addresses = listed.self === undefined ? view.addresses : [listed.self];
   const describe = (event: Jcal) => {
@@ -130,7 +158,6 @@ function expand(listed: ListedObject, view: { range: TimeRange; zone: Zone; addr
   };
   const described = new Map(object.components.map((component) => [component, describe(jcalOf(component))]));
   const hasSeries = object.components.length > object.overrides.length;
-  const found = occurrences(object, view.range, view.zone).slice(0, limits.occurrencesOfSeries + 1);
   return found.map(({ component, ...span }) => {
     const { common, alarms } = described.get(component)!;
     return { ...common, ...span, hasSeries, alarmsMs: alarms(span) };

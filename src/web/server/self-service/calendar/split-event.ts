@@ -1,12 +1,19 @@
 /**
  * Changes an occurrence and the following ones, in three writes that a repeated request continues. The later part is
  * first stored as cancelled, so that nothing is lost if the request stops. The series then ends, and only when its
- * rooms have learnt that does the later part invite them: it would otherwise collide with the old booking.
+ * rooms have learnt that does the later part invite them: it would otherwise collide with the old booking. A meeting
+ * whose times stay is not split.
  */
 import { sleep } from '../../../../base/clock.ts';
 import { isProblem } from '../../../../base/problem.ts';
 import { type CalendarObject, parseCalendarObject, printCalendar } from '../../../../calendar/calendar-object.ts';
-import { deleteOccurrences, editEvent } from '../../../../calendar/editing/edit-event.ts';
+import {
+  changesTimes,
+  deleteOccurrences,
+  editEvent,
+  editFollowing,
+  plainIdsBefore,
+} from '../../../../calendar/editing/edit-event.ts';
 import { attendeeOf } from '../../../../calendar/editing/read-event.ts';
 import {
   followingPart,
@@ -39,6 +46,12 @@ export async function saveFollowing(visit: Visit, request: Request): Promise<{ r
     // `saveEvent` also reports a changed event, and recognises a repeated request.
     if (original === undefined || isFirstOccurrence(original, idMs)) return await saveEvent(visit, request);
     if (occurrenceAt(original, idMs) === undefined) eventGone();
+    if (staysOneMeeting(original, idMs, request)) {
+      const version = await rewrite(visit, request, (object, editor) =>
+        editFollowing(object, idMs, request.changes, editor),
+      );
+      return { version: version ?? eventGone() };
+    }
     const continues = { collection, name: request.name };
     await rewrite(visit, { ...later, key: `${key}-store`, continues }, (_blank, editor) => {
       const part = followingPart(original, idMs, key, editor.owner.addresses);
@@ -64,6 +77,13 @@ export async function saveFollowing(visit: Visit, request: Request): Promise<{ r
     await rewrite(visit, { ...later, ...undo }, () => undefined);
     throw error;
   }
+}
+
+/** A new series would lose the answers. Its calendar and its privacy, however, apply to a series as a whole. */
+function staysOneMeeting(series: CalendarObject, idMs: number, { changes, moveTo }: Request): boolean {
+  const isMeeting = series.components.some((each) => each.hasProperty('attendee'));
+  const needsOwnSeries = changesTimes(changes) || changes.isPrivate !== undefined || moveTo !== undefined;
+  return isMeeting && !needsOwnSeries && plainIdsBefore(series, idMs) !== undefined;
 }
 
 /** Returns the function that waits, for a limited time, until the busy time of each booked room has changed. */

@@ -11,9 +11,9 @@ const { zone } = eventRequests.read;
 async function describe(visit: Visit, text: string, zoneName: string) {
   const user = davUser(visit);
   const described = await visit.dav.call('invitation', { user, owner: user.guid, text });
-  const { time, series } = (await import('./invitation-times.ts')).timesOf(text, zoneName);
+  const { time, ...rule } = (await import('./invitation-times.ts')).timesOf(text, zoneName);
   // A reply or a cancellation need not have a time.
-  return { ...described, time: described.time && time, series };
+  return { ...described, time: described.time && time, ...rule };
 }
 
 export const invitationActions = {
@@ -32,7 +32,7 @@ export const invitationActions = {
     const [only, second] = changed;
     const isApplied = whole.answer !== undefined && only?.state !== 'foreign' && !only?.unconfirmed;
     // While the series is unanswered, the buttons must answer all of it.
-    if (only && !second && isApplied && (isSeriesAnswered || !only.answer))
+    if (only && !second && whole.cancelledFromMs === undefined && isApplied && (isSeriesAnswered || !only.answer))
       return {
         ...only,
         state: whole.state === 'current' ? only.state : whole.state,
