@@ -6,6 +6,7 @@
  *   --failures N    stops after so many (1)
  *   --policy        skips the seeds without a mail policy
  *   --own-access    skips the seeds in which users make no app passwords and forwardings
+ *   --sharing       skips the seeds in which administrators share no folders
  *   --meetings      runs the model of meetings, and not that of accounts
  *   --planted       searches each planted fault instead, and prints its seed and its shortest sequence
  */
@@ -13,7 +14,15 @@ import { parseArgs } from 'node:util';
 import * as meetingFaults from '../tests/life-cycle/meetings/planted-faults.ts';
 import * as meetings from '../tests/life-cycle/meetings/sequence.ts';
 import { findPlanted, plantedFaults } from '../tests/life-cycle/planted-faults.ts';
-import { hasOwnAccess, hasPolicy, printFailure, printSteps, runSeed, shrink } from '../tests/life-cycle/sequence.ts';
+import {
+  hasOwnAccess,
+  hasPolicy,
+  hasSharing,
+  printFailure,
+  printSteps,
+  runSeed,
+  shrink,
+} from '../tests/life-cycle/sequence.ts';
 
 const { values } = parseArgs({
   options: {
@@ -22,6 +31,7 @@ const { values } = parseArgs({
     failures: { type: 'string', default: '1' },
     policy: { type: 'boolean', default: false },
     'own-access': { type: 'boolean', default: false },
+    sharing: { type: 'boolean', default: false },
     meetings: { type: 'boolean', default: false },
     planted: { type: 'boolean', default: false },
   },
@@ -48,6 +58,7 @@ async function runSequences(from: number, sequences: number, maxFailures: number
   let [done, failures] = [0, 0];
   for (let seed = from; done < sequences && failures < maxFailures; seed++) {
     if ((values.policy && !hasPolicy(seed)) || (values['own-access'] && !hasOwnAccess(seed))) continue;
+    if (values.sharing && !hasSharing(seed)) continue;
     done += 1;
     const report = await (values.meetings ? reportOfMeetings : reportOfAccounts)(seed);
     if (report === undefined) continue;

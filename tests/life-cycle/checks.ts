@@ -11,7 +11,17 @@ import { MAX_UID } from '../../src/mail/limits.ts';
 import type { Account } from '../../src/mailbox/account/account.ts';
 import { emailIdOf } from '../../src/mailbox/account/object-ids.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
-import { hasReaders, holds, keepsMail, type Model, type Recipient, reachedFrom } from './model.ts';
+import {
+  EVERYONE,
+  hasReaders,
+  holds,
+  keepsMail,
+  type Model,
+  mayOpen,
+  mayReadInbox,
+  type Recipient,
+  reachedFrom,
+} from './model.ts';
 import { checkCalendars } from './operations/calendars.ts';
 import { checkSenderLists } from './operations/sender-lists.ts';
 import { checkWebSessions } from './operations/sign-in.ts';
@@ -38,6 +48,7 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
   if (isThorough) await checkMembers(scene);
   await world.finish(Promise.all([checkLogins(scene), checkWebSessions(scene), checkReading(scene, suspects)]));
   await world.finish(checkJmapReading(scene, suspects));
+  await world.finish(checkImapReading(scene, suspects));
   await world.finish(checkCalendars(scene, isThorough ? suspects : nearGrants([...model.grants, ...model.shares])));
   if (model.queued === undefined) {
     // Under a policy each message takes several rounds, and the probes already go wherever something has changed.
@@ -57,7 +68,10 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
 function nearGrants(grants: Model['grants']): Suspects {
   const isNear = (one: Recipient, other: Recipient) => !one.everAddresses.isDisjointFrom(other.everAddresses);
   return (user, on) =>
-    grants.some((grant) => (grant.user.kind === 'group' || isNear(grant.user, user)) && isNear(grant.on, on));
+    grants.some(
+      (grant) =>
+        (grant.user === EVERYONE || grant.user.kind === 'group' || isNear(grant.user, user)) && isNear(grant.on, on),
+    );
 }
 
 function usedAddresses({ recipients }: Model): readonly string[] {
@@ -170,28 +184,41 @@ function ownerOf(scene: Scene, account: Account, mailboxId: number): string {
   return scene.labelOf(account.store.mailboxById(mailboxId)?.guid);
 }
 
-/** Other mailboxes are opened by a combined login name, or among the user's own folders. */
+/** A combined login name opens the mailbox, for writing only with full access. */
 async function checkReading(scene: Scene, isSuspect: Suspects): Promise<void> {
-  const { mailboxes, grants } = scene.model;
-  const attempts = mailboxes.map(async (user) => {
-    const { address, workingPassword: password, storageGroup } = user;
-    const others = mailboxes.filter((each) => each !== user && isSuspect(user, each));
-    if (password === undefined || others.length + grants.length === 0) return;
-    const [account] = await Promise.all([
-      checkLogin(scene, address, password, user),
-      ...others.map((on) =>
-        checkLogin(scene, `${address}/${on.address}`, password, holds(on.delegates, user) ? on : undefined),
-      ),
-    ]);
-    const inboxes = account?.folders().filter((each) => each.name === 'INBOX' && account.rightsIn(each).includes('r'));
-    const found = (inboxes ?? []).map(
-      ({ mailboxId }) => `the inbox of ${account && ownerOf(scene, account, mailboxId)}`,
-    );
-    const granted = others.filter(
-      (on) => on.storageGroup === storageGroup && holds(on.delegates.union(on.readers), user, storageGroup),
-    );
-    const expected = [user, ...granted].map(({ label }) => `the inbox of ${label}`);
-    compare('reads', `The folder list of ${user.label}`, found, expected);
+  const { model } = scene;
+  const attempts = model.mailboxes.flatMap((user) => {
+    const { address, workingPassword: password } = user;
+    if (password === undefined) return [];
+    const others = model.mailboxes.filter((each) => each !== user && isSuspect(user, each));
+    return others.map(async (on) => {
+      const name = `${address}/${on.address}`;
+      const account = await checkLogin(scene, name, password, mayOpen(model, user, on) ? on : undefined);
+      const inbox = account?.findFolder('INBOX', 'r');
+      if (inbox !== undefined && account?.rightsIn(inbox).includes('i') !== holds(on.delegates, user))
+        throw new Mismatch('reads', `${name} has the rights ${account?.rightsIn(inbox)}`);
+    });
+  });
+  await Promise.all(attempts);
+}
+
+/** Her own IMAP session lists and opens the inboxes that she may read, wherever they are. */
+async function checkImapReading(scene: Scene, isSuspect: Suspects): Promise<void> {
+  const { model } = scene;
+  const attempts = model.mailboxes.map(async (user) => {
+    const others = model.mailboxes.filter((on) => on !== user && isSuspect(user, on) && model.grants.length > 0);
+    if (user.workingPassword === undefined || others.length === 0) return;
+    const inboxOf = ({ address }: Recipient): string => `"Other Users/${address}/INBOX"`;
+    const expected = others.filter((on) => mayReadInbox(model, user, on)).map(inboxOf);
+    const session = await scene.imap.logIn(user.address);
+    const { untagged } = await session.ask('LIST "" *');
+    const listed = untagged.flatMap(({ line }) => /"Other Users\/[^/]*\/INBOX"$/.exec(line)?.[0] ?? []);
+    const opened: string[] = [];
+    for (const inbox of others.map(inboxOf))
+      if ((await session.ask(`EXAMINE ${inbox}`)).status === 'OK') opened.push(inbox);
+    session.close('done');
+    compare('reads', `The folder list of ${user.label}`, listed, expected);
+    compare('reads', `The list of folders that ${user.label} can open`, opened, expected);
   });
   await Promise.all(attempts);
 }
@@ -204,8 +231,7 @@ async function checkJmapReading(scene: Scene, isSuspect: Suspects): Promise<void
     const { guid, address, label } = user;
     const others = mailboxes.filter((each) => each !== user && isSuspect(user, each));
     if (user.workingPassword === undefined || others.length === 0) return;
-    const isGrantee = (on: Recipient) => holds(on.readers, user);
-    const readable = others.filter((on) => hasJmap(on) && (holds(on.delegates, user) || isGrantee(on)));
+    const readable = others.filter((on) => hasJmap(on) && mayReadInbox(scene.model, user, on));
     const expected = [user, ...readable].map((each) => each.address);
     compare('reads', `The JMAP session of ${label}`, await scene.jmap.accountNames({ guid, address }), expected);
     for (const on of others) {

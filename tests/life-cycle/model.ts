@@ -8,6 +8,9 @@ import type { LoginProtocol } from '../../src/settings/protocol-settings.ts';
 import { domainOf, Policy, type Script } from './policy/policy.ts';
 import { BULK, FRIEND, OPERATOR, PEST, STRANGER } from './world/names.ts';
 
+export const EVERYONE = 'Default';
+export type Grantee = Recipient | typeof EVERYONE;
+
 export class Recipient {
   /** As steps and failures name it, for example #3. A command gets the GUID in its place. */
   readonly label: string;
@@ -53,10 +56,11 @@ export class Recipient {
   /** When each JMAP upload expires, by its id. */
   readonly uploads = new Map<string, number>();
   readonly members = new Set<Recipient>();
-  /** Who has full access, who has Send As, and who has rights on the inbox. */
+  /** Who has full access, who has Send As, who has rights on the inbox, and who has read-only access. */
   readonly delegates = new Set<Recipient>();
   readonly senders = new Set<Recipient>();
-  readonly readers = new Set<Recipient>();
+  readonly readers = new Set<Grantee>();
+  readonly viewers = new Set<Grantee>();
   /** Who may send on its behalf. */
   readonly representatives = new Set<Recipient>();
   /** Whether its Sent folder gets what others send as it, and on its behalf. */
@@ -212,7 +216,7 @@ export class Model {
   /** By path. */
   readonly backups = new Map<string, readonly BackedUpMailbox[]>();
   /** History: every grant that has succeeded. */
-  readonly grants: { readonly user: Recipient; readonly on: Recipient }[] = [];
+  readonly grants: { readonly user: Grantee; readonly on: Recipient }[] = [];
   /** The same for the shares of calendars. */
   readonly shares: Model['grants'] = [];
 
@@ -232,13 +236,23 @@ export class Model {
   get referenced(): readonly Recipient[] {
     return [
       ...this.recipients.flatMap(
-        ({ targets, ownForwarding, delegates, senders, representatives, readers, sharees, acceptedSenders }) => [
+        ({
+          targets,
+          ownForwarding,
+          delegates,
+          senders,
+          representatives,
+          readers,
+          viewers,
+          sharees,
+          acceptedSenders,
+        }) => [
           ...targets,
           ...(ownForwarding ? [ownForwarding.to] : []),
           ...representatives,
           ...delegates,
           ...senders,
-          ...readers,
+          ...[...readers, ...viewers].filter((each) => each !== EVERYONE),
           ...sharees.keys(),
           ...acceptedSenders,
         ],
@@ -320,10 +334,22 @@ export function reachedFrom(
   return [...reached];
 }
 
-/** Whether the user is one of the grantees, or a member of one. `storageGroup`: only groups in it count. */
-export function holds(grantees: ReadonlySet<Recipient>, user: Recipient, storageGroup?: string): boolean {
-  const counts = (group: Recipient) => group.isLive && group.storageGroup === (storageGroup ?? group.storageGroup);
-  return grantees.has(user) || [...grantees].some((each) => counts(each) && holds(each.members, user, storageGroup));
+/** Whether the user is one of the grantees, or a member of one. */
+export function holds(grantees: ReadonlySet<Grantee>, user: Recipient): boolean {
+  return [...grantees].some((each) => each === user || (each !== EVERYONE && each.isLive && holds(each.members, user)));
+}
+
+/** Whether she has full or read-only access. Default stands for the owner's colleagues. */
+export function mayOpen({ policy }: Model, user: Recipient, on: Recipient): boolean {
+  const isForAll = on.viewers.has(EVERYONE) && policy.isSameCustomer(user.domain, on.domain);
+  return isForAll || holds(on.viewers.union(on.delegates), user);
+}
+
+/** Of the rights on a folder, only her own holds between customers. */
+export function mayReadInbox(model: Model, user: Recipient, on: Recipient): boolean {
+  const isShared = on.readers.has(EVERYONE) || holds(on.readers, user);
+  const isColleague = model.policy.isSameCustomer(user.domain, on.domain);
+  return mayOpen(model, user, on) || on.readers.has(user) || (isShared && isColleague);
 }
 
 /** A mailbox keeps its mail if its forwarding target is gone, or is an empty group. */

@@ -16,13 +16,15 @@ import { type CollectionName, isMailFolder } from '../../src/mail/collection-nam
 import { addressIn } from '../../src/mail/transit/recipient-reference.ts';
 import { HeldMail } from '../../src/mailbox/outbox/held-mail.ts';
 import { RedirectReview } from '../../src/mailbox/redirect-review.ts';
+import { StoredSettings } from '../../src/store/mailbox-settings/mailbox-settings.ts';
 import { SettingRows } from '../../src/store/mailbox-settings/setting-rows.ts';
+import type { RightsHolder } from '../../src/store/mailbox-state.ts';
 import { StoredAccess } from '../../src/store/recipients/accounts/mailbox-access.ts';
 import { RecipientTables } from '../../src/store/recipients/recipient-tables.ts';
 import { HubCore } from '../../src/transport/hub-core.ts';
 import { policyFaults } from './policy/planted-faults.ts';
 import type { Mismatch } from './scene.ts';
-import { type Failure, hasOwnAccess, hasPolicy, type Plant, runSeed } from './sequence.ts';
+import { type Failure, hasOwnAccess, hasPolicy, hasSharing, type Plant, runSeed } from './sequence.ts';
 import { Cluster } from './world/cluster.ts';
 import { HostedGroup } from './world/hosted-group.ts';
 import { SECOND } from './world/names.ts';
@@ -65,6 +67,30 @@ const ownAccessFaults: readonly PlantedFault[] = [
     breaks: ['held mail'],
     seed: 1170,
     plant: () => [replace(HeldMail.prototype, 'revoked', () => (_id, message) => message)],
+  },
+];
+
+const sharingFaults: readonly PlantedFault[] = [
+  {
+    name: "a folder's right of a group needs the group's storage group",
+    breaks: ['reads'],
+    seed: 91,
+    plant: () => [replace(StoredSettings.prototype, 'granteesIn', () => () => [])],
+  },
+  {
+    name: 'Default reaches another customer',
+    breaks: ['reads'],
+    seed: 11,
+    plant: () => [
+      replace(
+        StoredSettings.prototype,
+        'rightsOf',
+        (original) =>
+          function (this: StoredSettings, folderId: number, holder: RightsHolder) {
+            return original.call(this, folderId, holder, true);
+          },
+      ),
+    ],
   },
 ];
 
@@ -222,7 +248,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a hold does not keep deleted mail',
     breaks: ['hold'],
-    seed: 51,
+    seed: 59,
     plant: () => [replace(SettingRows.prototype, 'isOnHold', () => () => false)],
   },
   {
@@ -264,6 +290,7 @@ export const plantedFaults: readonly PlantedFault[] = [
     ],
   },
   ...ownAccessFaults,
+  ...sharingFaults,
   ...policyFaults,
 ];
 
@@ -283,6 +310,7 @@ export async function findPlanted(
   for (let seed = from; seed < from + SEARCHED_SEEDS; seed++) {
     if (policyFaults.includes(fault) && !hasPolicy(seed)) continue;
     if (ownAccessFaults.includes(fault) && !hasOwnAccess(seed)) continue;
+    if (sharingFaults.includes(fault) && !hasSharing(seed)) continue;
     const failure = await runSeed(seed, fault.plant);
     if (failure !== undefined && fault.breaks.some((rule) => rule === failure.rule) && !(await runUnplanted(seed)))
       return { seed, failure };

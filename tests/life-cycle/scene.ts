@@ -3,6 +3,7 @@ import type { Row } from '../../src/admin/command.ts';
 import { isProblem } from '../../src/base/problem.ts';
 import type { Account } from '../../src/mailbox/account/account.ts';
 import { Model, type Recipient } from './model.ts';
+import { ImapAccess } from './world/imap-access.ts';
 import { JmapAccess } from './world/jmap-access.ts';
 import { OPERATOR, STRANGER } from './world/names.ts';
 import type { World } from './world/world.ts';
@@ -42,10 +43,16 @@ export class Scene {
   readonly model = new Model();
   readonly transcript: string[] = [];
   #messages = 0;
+  #imap: ImapAccess | undefined;
   #jmap: JmapAccess | undefined;
 
   constructor(world: World) {
     this.world = world;
+  }
+
+  get imap(): ImapAccess {
+    this.#imap ??= new ImapAccess(this.world, this.world.cluster.finders);
+    return this.#imap;
   }
 
   get jmap(): JmapAccess {

@@ -8,6 +8,7 @@ import type { Model } from './model.ts';
 import * as operations from './operations/all.ts';
 import { reconnectHub } from './operations/failover.ts';
 import * as ownAccess from './operations/own-access.ts';
+import * as sharing from './operations/sharing.ts';
 import { answerWith } from './operations/submit.ts';
 import * as policyOperations from './policy/all.ts';
 import { startHosting } from './policy/customer-operations.ts';
@@ -30,9 +31,15 @@ export interface Failure {
 /** Changes the product, and returns how to undo that. */
 export type Plant = () => readonly Undo[];
 
-/** Three of ten sequences have a mail policy, and in three others users make access of their own. */
+/** Of ten sequences, three have a mail policy, in three users make access of their own, and one is about sharing. */
 export function runSeed(seed: number, plant?: Plant): Promise<Failure | undefined> {
-  const planOf = hasPolicy(seed) ? policyPlan : hasOwnAccess(seed) ? ownAccessPlan : accountPlan;
+  const planOf = hasPolicy(seed)
+    ? policyPlan
+    : hasOwnAccess(seed)
+      ? ownAccessPlan
+      : hasSharing(seed)
+        ? sharingPlan
+        : accountPlan;
   const stepsOf = (model: Model): Iterable<Step> => {
     const dice = new Dice(seed, model);
     return drawSteps(dice, model, planOf(dice));
@@ -46,6 +53,10 @@ export function hasPolicy(seed: number): boolean {
 
 export function hasOwnAccess(seed: number): boolean {
   return [0, 4, 5].includes(seed % 10);
+}
+
+export function hasSharing(seed: number): boolean {
+  return seed % 10 === 1;
 }
 
 /** Removes steps for as long as the same rule is broken. */
@@ -109,6 +120,15 @@ function ownAccessPlan(dice: Dice): Plan {
   const { joinDirectory, addOwnAppPassword, setOwnForwarding } = own;
   const made = [dice.oneOf([joinDirectory, addOwnAppPassword]), setOwnForwarding, setOwnForwarding];
   return { urn, opening: [createMailbox, createMailbox, createMailbox, extra, ...made] };
+}
+
+/** About half of the steps grant or revoke access, or move its parties. No customer may have the quarantine mailbox. */
+function sharingPlan(dice: Dice): Plan {
+  const { createMailbox, createGroup, addMember, removeMember, move, share, grantFullAccess, holdSpam } = operations;
+  const favoured = urnOf(dice, [...Object.values(sharing), addMember, removeMember, move, share, grantFullAccess]);
+  const others = Object.values(operations).filter((each) => each !== holdSpam);
+  const urn = [...urnOf(dice, others), ...favoured, ...favoured, ...favoured];
+  return { urn, opening: [...Array<Operation>(4).fill(createMailbox), createGroup, sharing.shareInbox] };
 }
 
 /**

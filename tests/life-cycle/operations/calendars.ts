@@ -5,7 +5,7 @@ import { SHARE_LEVELS, type ShareLevel } from '../../../src/dav/protocol.ts';
 import { cardText, eventText } from '../../../src/dav/testing/dav-world.ts';
 import { DEFAULT_ADDRESS_BOOK, DEFAULT_CALENDAR } from '../../../src/mail/collection-names.ts';
 import { SHARE_ROLES } from '../../../src/mail/share-levels.ts';
-import { holds, type Model, type Recipient } from '../model.ts';
+import { holds, type Model, mayOpen, type Recipient } from '../model.ts';
 import { Mismatch, type Scene } from '../scene.ts';
 import { anyMailbox, onMailbox } from './account.ts';
 
@@ -106,12 +106,12 @@ function checkObjects({ world }: Scene, { storageGroup, guid, label, objects }: 
   if (has !== needs) throw new Mismatch('calendar', `${label} has the objects [${has}], not [${needs}]`);
 }
 
-function levelOf({ policy }: Model, user: Recipient, on: Recipient): ShareLevel | undefined {
+function levelOf(model: Model, user: Recipient, on: Recipient): ShareLevel | undefined {
   if (holds(on.delegates, user)) return 'write';
   const held = [...on.sharees].flatMap(([sharee, level]) => (holds(new Set([sharee]), user) ? level : []));
-  return policy.isSameCustomer(user.domain, on.domain)
-    ? SHARE_LEVELS.findLast((level) => held.includes(level))
-    : undefined;
+  const levels = model.policy.isSameCustomer(user.domain, on.domain) ? held : [];
+  if (mayOpen(model, user, on)) levels.push('read');
+  return SHARE_LEVELS.findLast((level) => levels.includes(level));
 }
 
 /** Deleting an object that does not exist shows the right to write, and changes nothing. */

@@ -36,6 +36,7 @@ function permission(weight: number, command: string, right: Right, isGranted: bo
       await scene.run(caller, command, { Identity, User }, succeeds);
       if (!succeeds) return;
       on[right][isGranted ? 'add' : 'delete'](user);
+      if (right === 'delegates') on.viewers.delete(user);
       scene.model.grants.push({ user, on });
     };
   };
@@ -43,6 +44,6 @@ function permission(weight: number, command: string, right: Right, isGranted: bo
 }
 
 function isValid(right: Right, isGranted: boolean, on: Recipient, user: Recipient): boolean {
-  if (!isGranted) return on[right].has(user);
+  if (!isGranted) return on[right].has(user) || (right === 'delegates' && on.viewers.has(user));
   return right === 'senders' ? !on.senders.has(user) : user !== on && !user.isShared;
 }
