@@ -20,6 +20,11 @@ export function roleOfRights(rights: string): string {
   return Object.entries(FOLDER_ROLES).find(([, letters]) => letters === rights)?.[0] ?? rights;
 }
 
+/** The inverse of `roleOfRights`. */
+export function rightsOfRole(role: string): string {
+  return Object.entries(FOLDER_ROLES).find(([name]) => name === role)?.[1] ?? role;
+}
+
 /** A collection's levels, from the lowest. They are stored as folder rights, so that moves treat both alike. */
 export const SHARE_RIGHTS = { freeBusy: 'l', read: 'lr', write: 'lrswite' } as const;
 

@@ -85,6 +85,10 @@ test('shared mailbox: in another storage group, then in hers: she opens it until
     /IMAP from [^}]*user1@example.test in info@example.test, app password Phone/,
   );
 
+  await demo.cmdlet('Add-MailboxPermission', { Identity: INFO, User: BO, AccessRights: 'ReadPermission' });
+  const reader = await open(`${BO}/${INFO}`, 'demo');
+  assert.match(await said(reader, 'MYRIGHTS INBOX'), / lr$/);
+
   const TargetMachine = otherNode(active);
   await demo.cmdlet('Move-ClusteredMailboxServer', { Identity: 'mbx01', TargetMachine, MoveComment: 'test' });
   await onPhone.ok('NOOP');
@@ -92,6 +96,7 @@ test('shared mailbox: in another storage group, then in hers: she opens it until
   await ended(onPhone);
   await assert.rejects(open(ANNA, phone), /AUTHENTICATIONFAILED/);
   assert.match(await said(atDesk, 'MYRIGHTS INBOX'), / lrswipkxtecd$/, 'she is a delegate at the new copy too');
+  assert.equal((await reader.command('CREATE Orders')).status, 'NO');
 
   await demo.cmdlet('Move-Mailbox', { Identity: [INFO], TargetDatabase: STORAGE_GROUP });
   const [own, again] = [await open(ANNA, 'demo'), await open(BOTH, 'demo')];

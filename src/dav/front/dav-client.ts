@@ -218,8 +218,13 @@ export class DavClient {
     return { guid: found.guid, address: found.address };
   }
 
-  async share(target: Target, address: string | null, level: ShareLevel): Promise<void> {
-    await this.call('share', { ...target, grantee: { ...(await this.findGrantee(target.user, address)), level } });
+  /** `version`: the level that the caller has read, or null for none. Problem('ShareInvalid' | 'PreconditionFailed') */
+  async share(target: Target, address: string | null, level: ShareLevel, version?: ShareLevel | null): Promise<void> {
+    const grantee = await this.findGrantee(target.user, address);
+    const before = (await this.call('shares', target)).find(({ guid }) => guid === grantee.guid)?.level ?? null;
+    if (version !== undefined && before !== version && before !== level)
+      throw new Problem('PreconditionFailed', 'Cannot share it: that access was changed elsewhere. Check it again.');
+    await this.call('share', { ...target, grantee: { ...grantee, level } });
   }
 }
 

@@ -44,6 +44,8 @@ export const limits = {
   changes: 250,
   /** Ids in one /get or /set. RFC 8620 suggests that servers allow at least 500. */
   batchIds: 250,
+  /** In one Email/copy, which reads and stores each whole message. */
+  copiedEmails: 25,
   /** The server's work for a page grows with its position, so few large pages are cheaper. It may return fewer. */
   queryIds: 20_000,
   pageRows: 30,

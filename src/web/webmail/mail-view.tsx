@@ -3,9 +3,9 @@
 import { useLayoutEffect, useMemo } from 'preact/hooks';
 import { Icon } from '../parts/icon.tsx';
 import { t } from '../parts/texts/mail.ts';
-import { cacheOf } from './client/accounts.ts';
+import { cacheOf, mailAccountIds } from './client/accounts.ts';
 import { folderName, folderTree } from './client/folder-tree.ts';
-import { MAIL, ownAccountId, session } from './client/jmap.ts';
+import { ownAccountId, session } from './client/jmap.ts';
 import type { MailCache } from './client/mail-cache.ts';
 import { useObserved } from './client/observable.ts';
 import type { Mailbox } from './client/types.ts';
@@ -32,15 +32,13 @@ import { useShortcuts } from './ui/shortcuts.ts';
 import { undo } from './ui/toasts.tsx';
 
 export function MailView({ route }: { route: Route }) {
-  const { accounts } = session();
-  const mailAccounts = Object.keys(accounts).filter((id) => MAIL in accounts[id]!.accountCapabilities);
-  const accountIds = [...new Set([ownAccountId(), ...mailAccounts])];
+  const accountIds = mailAccountIds();
   const cache = useObserved(cacheOf(accountIds.find((id) => id === route.account) ?? ownAccountId()));
   const folder = route.folder === undefined ? cache.withRole('inbox') : cache.mailbox(route.folder);
   const label = useLabels().find(({ keyword }) => keyword === route.label);
   const place = route.label === undefined ? folder && folderName(folder) : (label?.name ?? route.label);
   const name = route.search ? t.results : (place ?? t.mail);
-  const title = cache.accountId === ownAccountId() ? name : `${name} · ${accounts[cache.accountId]?.name}`;
+  const title = cache.accountId === ownAccountId() ? name : `${name} · ${session().accounts[cache.accountId]?.name}`;
   const drawer = useDrawer();
   const compose = (): void => openComposer({ mode: 'new', accountId: cache.accountId });
   const goToFolder = async (): Promise<void> => {

@@ -117,6 +117,10 @@ export const t = defineTexts({
     (count: number, folder: string) => `${messages(count)} moved to ${folder}`,
     (count: number, folder: string) => `${nachrichten(count)} nach „${folder}“ verschoben`,
   ],
+  copied: [
+    (count: number, folder: string) => `${messages(count)} copied to ${folder}`,
+    (count: number, folder: string) => `${nachrichten(count)} nach „${folder}“ kopiert`,
+  ],
   working: [
     (percent: number) => `Working… ${percent}%. Keep this page open.`,
     (percent: number) => `In Arbeit … ${percent} %. Lassen Sie diese Seite geöffnet.`,
@@ -136,6 +140,7 @@ export const actionLabels = defineTexts({
   archive: ['Archive', 'Archivieren'],
   delete: ['Delete', 'Löschen'],
   move: ['Move to', 'Verschieben'],
+  copy: ['Copy to', 'Kopieren'],
   junk: ['Report junk', 'Als Spam melden'],
   notJunk: ['Not junk', 'Kein Spam'],
   read: ['Mark as read', 'Als gelesen markieren'],

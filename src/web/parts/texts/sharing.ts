@@ -1,4 +1,4 @@
-/** Texts of the dialogs that share, import and export a calendar or an address book. */
+/** Texts of the dialogs that share a folder, and that share, import and export a calendar or an address book. */
 import { defineTexts, formatNumber } from './catalogue.ts';
 
 export const t = defineTexts({
@@ -11,6 +11,24 @@ export const t = defineTexts({
     { freeBusy: 'Free/busy only', read: 'Read', write: 'Read and write' },
     { freeBusy: 'Nur Frei/Gebucht', read: 'Lesen', write: 'Lesen und schreiben' },
   ],
+  folderLevels: [
+    {
+      Reviewer: 'Read',
+      Editor: 'Read, add and delete',
+      PublishingEditor: 'Edit, and create subfolders',
+      Contributor: 'Add, without reading',
+    },
+    {
+      Reviewer: 'Lesen',
+      Editor: 'Lesen, ablegen und löschen',
+      PublishingEditor: 'Bearbeiten und Unterordner anlegen',
+      Contributor: 'Ablegen, ohne zu lesen',
+    },
+  ],
+  otherLevel: [(level: string) => `Other (${level})`, (level: string) => `Andere (${level})`],
+  everyone: ['Everyone in the organisation', 'Alle in der Organisation'],
+  newSubfolders: ['New subfolders are shared in the same way.', 'Neue Unterordner werden ebenso freigegeben.'],
+  existingSubfolders: ['Share existing ones separately.', 'Geben Sie vorhandene einzeln frei.'],
   sharedWith: ['Shared with', 'Freigegeben für'],
   notShared: ['It is not shared with any user or group.', 'Es besteht keine Freigabe für Benutzer oder Gruppen.'],
   endShare: [

@@ -12,6 +12,7 @@ import { FLAG_DELETED } from '../../../mail/flags.ts';
 import { parseMessage } from '../../../mail/message/mime.ts';
 import { withActive, withScript } from '../../../mail/sieve/script-set.ts';
 import { NO_RULES } from '../../../mail/sieve/simple-rules.ts';
+import { folderObjectId } from '../../../mailbox/account/object-ids.ts';
 import type { Mailbox } from '../../../store/mail-types.ts';
 import type { StorageGroup } from '../../../store/storage-group.ts';
 import { newMessage } from '../../../store/testing/store-world.ts';
@@ -45,7 +46,7 @@ test("self-service: every route: needs a session, and with Bo's shows and change
   await ask(annas, 'add-app-password', { name: 'private' });
   await ask(annas, 'set-absence', { ...NO_ABSENCE, isOn: true, internal: 'private' });
   await store.recipients.access.addPasskey(anna.id, { id: 'a', name: 'private', site: 'example.test', publicKey: 'b' });
-  await store.createFolder(anna.id, 'private');
+  const folderId = folderObjectId(store, await store.createFolder(anna.id, 'private'));
   const item = await deleteOne(store, anna, 'Subject: private');
   const before = stateOf(store, anna);
   const collection = { owner: anna.guid, kind: 'calendar', name: 'default' } as const;
@@ -99,6 +100,9 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     publication: { collection },
     publish: { collection, detail: 'full', renews: false },
     unpublish: { collection },
+    'folder-shares': { folderId },
+    'share-folder': { folderId, grantee: null, level: 'Owner', version: null },
+    'end-folder-share': { folderId, granteeGuid: anna.guid },
     shares: { collection },
     share: { collection, grantee: BO, level: 'read' },
     'end-share': { collection, granteeGuid: anna.guid },
@@ -261,4 +265,19 @@ test('self-service: the webmail is off: a session can neither export nor import 
     );
     assert.deepEqual([response.statusCode, response.json().error.code], [403, 'PermissionDenied']);
   }
+});
+
+test('self-service: a folder is shared: a change needs the level that the form has read', async () => {
+  const { post, ask, enter, first, anna, pageSettings } = await pageWorld();
+  pageSettings.isJmapEnabled = true;
+  const session = await enter(ANNA);
+  const folderId = folderObjectId(first.store, await first.store.createFolder(anna.id, 'Plans'));
+  const share = (level: string, version: string | null) =>
+    post(session, 'share-folder', { folderId, grantee: null, level, version }).then(({ statusCode }) => statusCode);
+  assert.deepEqual([await share('Reviewer', null), await share('Reviewer', null)], [200, 200], 'it can be repeated');
+  assert.notEqual(await share('Editor', null), 200);
+  const [{ guid, ...shown } = assert.fail()] = await ask(session, 'folder-shares', { folderId });
+  assert.deepEqual([shown, await share('Editor', 'Reviewer')], [{ address: null, level: 'Reviewer' }, 200]);
+  await ask(session, 'end-folder-share', { folderId, granteeGuid: guid });
+  assert.deepEqual(await ask(session, 'folder-shares', { folderId }), []);
 });

@@ -9,6 +9,8 @@ export interface Place {
   readonly folderId: string | undefined;
   /** In the user's own account, a missing Archive, Junk or Trash is created. */
   readonly isOwn: boolean;
+  /** Another account has a folder that takes emails. */
+  readonly hasForeignFolders?: boolean;
   /** The user has chosen messages, and not conversations. */
   readonly isPerMessage?: boolean;
 }
@@ -90,6 +92,12 @@ export function planMove(target: Mailbox, emails: readonly EmailState[], place: 
   }));
 }
 
+/** The server refuses a new email with a keyword that the user may not set in its folder. */
+export function settableKeywords(keywords: EmailState['keywords'], { myRights }: Mailbox): EmailState['keywords'] {
+  const isSettable = (keyword: string) => (keyword === '$seen' ? myRights.maySetSeen : myRights.maySetKeywords);
+  return Object.fromEntries(Object.entries(keywords).filter(([keyword]) => isSettable(keyword)));
+}
+
 export function deletesPermanently(emails: readonly EmailState[], place: Place): boolean {
   return !canFileInto('trash', place) || emails.every((email) => isIn('trash', place, email));
 }
@@ -110,6 +118,7 @@ export function planDestroy(emails: readonly EmailState[], place: Place) {
 
 export function canRun(action: MailAction, emails: readonly EmailState[], place: Place): boolean {
   if (isMark(action)) return planMark(action, emails, place).size > 0;
+  if (action === 'copy') return place.hasForeignFolders === true && emails.length > 0;
   const movable = emails.filter((email) => has('mayRemoveItems', place, email));
   if (action === 'move' || action === 'delete') return movable.length > 0;
   if (!canFileInto(targetRoles[action], place)) return false;

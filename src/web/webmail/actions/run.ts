@@ -30,6 +30,7 @@ import {
   planMove,
   targetRoles,
 } from './plan.ts';
+import { copyEmails, type ForeignFolder, foreignFolders, hasForeignFolder } from './transfer.ts';
 
 type Patches = ReadonlyMap<string, Patch>;
 
@@ -62,7 +63,8 @@ export class Actions {
   }
 
   can(action: MailAction, emails: readonly EmailState[]): boolean {
-    return canRun(action, emails, this.#place);
+    const hasForeignFolders = action === 'copy' && hasForeignFolder(this.#cache);
+    return canRun(action, emails, { ...this.#place, hasForeignFolders });
   }
 
   /** Resolves when the result is shown, which is before it is saved. False means that nothing was done. */
@@ -70,8 +72,12 @@ export class Actions {
     if (!this.can(action, emails)) return false;
     if (isMark(action)) return this.#saveWithUndo(planMark(action, emails, this.#place), markedTexts[action]);
     if (action === 'delete' && deletesPermanently(emails, this.#place)) return this.#destroy(emails);
-    const target = this.#cache.mailbox(targetId ?? (await this.#targetId(action)));
-    if (target === undefined) return false;
+    const id = targetId ?? (await this.#targetId(action));
+    const target = this.#cache.mailbox(id);
+    if (target === undefined) {
+      const foreign = foreignFolders(this.#cache).find(({ mailbox }) => mailbox.id === id);
+      return foreign !== undefined && (await this.#transfer(emails, foreign, action === 'move'));
+    }
     const patches = planMove(target, emails, this.#place);
     const text = t.moved(patches.size, folderName(target));
     const held = scheduledAmong(this.#cache.accountId, ({ id }) => target.role === 'trash' && patches.has(id));
@@ -107,6 +113,32 @@ export class Actions {
     else if (await confirmAction(t.emptyFolder, question, actionLabels.delete)) await this.run('delete', emails);
   }
 
+  /** An email leaves its folder only after its copy is stored. There is no undo, and a copy keeps the selection. */
+  async #transfer(all: readonly EmailState[], target: ForeignFolder, isMove: boolean): Promise<boolean> {
+    const leaving = planMove(target.mailbox, all, this.#place);
+    const emails = isMove ? all.filter(({ id }) => leaving.has(id)) : all;
+    closeLastToast?.();
+    try {
+      await lastSaves.get(this.#cache);
+      for (let start = 0; start < emails.length; start += limits.copiedEmails) {
+        progress.set(t.working(Math.round((100 * start) / emails.length)));
+        const batch = emails.slice(start, start + limits.copiedEmails);
+        const errors = await copyEmails(this.#cache, batch, target);
+        const { patches, destroyIds } = planDestroy(
+          batch.filter(({ id }) => !errors.has(id)),
+          this.#place,
+        );
+        if (isMove) await save(this.#cache, patches, destroyIds);
+        const [error] = errors.values();
+        if (error) throw new JmapError(error);
+      }
+    } finally {
+      progress.set('');
+    }
+    showToast({ text: (isMove ? t.moved : t.copied)(emails.length, target.path) });
+    return isMove;
+  }
+
   async #destroy(emails: readonly EmailState[]): Promise<boolean> {
     const { patches, destroyIds } = planDestroy(emails, this.#place);
     if (!(await confirmAction(t.destroy, t.confirmDestroy(patches.size), actionLabels.delete))) return false;
@@ -132,13 +164,14 @@ export class Actions {
     }
   }
 
-  async #targetId(action: 'move' | keyof typeof targetRoles): Promise<string | undefined> {
+  async #targetId(action: 'move' | 'copy' | keyof typeof targetRoles): Promise<string | undefined> {
     if (action === 'notJunk') return this.#cache.withRole('inbox')?.id;
+    if (action === 'copy') return (await pickFolder(actionLabels.copy, foreignFolders(this.#cache)))?.mailbox?.id;
     if (action !== 'move') return ensureMailbox(this.#cache.accountId, targetRoles[action]);
     const choices = folderTree(this.#cache.mailboxes).filter(
       ({ mailbox }) => mailbox.myRights.mayAddItems && mailbox.id !== this.#folderId,
     );
-    return (await pickFolder(actionLabels.move, choices))?.mailbox?.id;
+    return (await pickFolder(actionLabels.move, [...choices, ...foreignFolders(this.#cache)]))?.mailbox?.id;
   }
 
   /** `held`: the scheduled ones among messages that go to the trash. Their sending is cancelled and undone with it. */

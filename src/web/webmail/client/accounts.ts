@@ -1,6 +1,6 @@
 /** The caches of the session's accounts, and what keeps them current. */
 import { limits } from '../limits.ts';
-import { lastWrite, ownAccountId, request } from './jmap.ts';
+import { lastWrite, MAIL, ownAccountId, request, session } from './jmap.ts';
 import { MailCache } from './mail-cache.ts';
 import { listenInOneTab } from './push.ts';
 import { PushedStates } from './pushed-states.ts';
@@ -23,6 +23,13 @@ export function cacheOf(accountId: string): MailCache {
   caches.set(accountId, cache);
   void cache.sync();
   return cache;
+}
+
+/** The user's own account comes first. */
+export function mailAccountIds(): string[] {
+  const { accounts } = session();
+  const withMail = Object.keys(accounts).filter((id) => MAIL in accounts[id]!.accountCapabilities);
+  return [...new Set([ownAccountId(), ...withMail])];
 }
 
 /** Returns the function that stops it. */

@@ -112,6 +112,7 @@ export interface SetError {
   readonly type: string;
   readonly description?: string | null;
   readonly properties?: readonly string[];
+  readonly existingId?: string;
 }
 
 export interface SetResponse<T = { readonly id: string }> {

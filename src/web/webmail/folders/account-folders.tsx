@@ -79,9 +79,8 @@ function Folder({ cache, node, isCurrent, isExpanded, onToggle, onOpen }: Folder
     mailbox.role === 'drafts' ? [mailbox.totalEmails, t.messageCount] : [mailbox.unreadEmails, t.unreadCount];
   const drag = (event: DragEvent): void =>
     startDrag(event, {
-      accountId,
       label: name,
-      accepts: (target) => canBecomeParent(target, mailbox),
+      accepts: (target, targetAccountId) => targetAccountId === accountId && canBecomeParent(target, mailbox),
       drop: (parentId) => void moveFolder(cache, mailbox, parentId).catch(showError),
     });
   return (

@@ -1,8 +1,11 @@
-/** Creates, renames, moves, empties and deletes folders. */
+/** Creates, renames, moves, shares, empties and deletes folders. */
 import type { Store } from '../../parts/saving.ts';
 import { errorTexts } from '../../parts/texts/common.ts';
 import { actionLabels, t } from '../../parts/texts/mail.ts';
 import { TextField, useEdited } from '../../self-service/forms.tsx';
+import { t as sharing } from '../../parts/texts/sharing.ts';
+import { ownAccountId } from '../client/jmap.ts';
+import { openFolderShares } from './folder-shares.tsx';
 import { Actions } from '../actions/run.ts';
 import { canBecomeParent, type FolderNode, folderTree } from '../client/folder-tree.ts';
 import type { MailCache } from '../client/mail-cache.ts';
@@ -59,10 +62,12 @@ export function folderCommands(cache: MailCache, node: FolderNode): (Command | f
   });
   const markRead = async () => actions.run('read', await actions.collect({ inMailbox: id, notKeyword: '$seen' }));
   const rename = () => renameFolder(cache, mailbox);
+  const isOwn = cache.accountId === ownAccountId();
   const empty = () => actions.empty(mailbox);
   return [
     myRights.maySetSeen && mailbox.unreadEmails > 0 && command('mailOpen', t.markAllRead, markRead),
     myRights.mayCreateChild && command('plus', t.newSubfolder, () => createFolder(cache, id)),
+    isOwn && myRights.mayReadItems && command('group', sharing.share, () => openFolderShares(node)),
     isMovable(mailbox) && command('edit', t.rename, rename),
     isMovable(mailbox) && command('move', t.moveFolder, () => askParent(cache, mailbox)),
     myRights.mayRemoveItems && mailbox.totalEmails > 0 && command('trash', t.emptyFolder, empty),

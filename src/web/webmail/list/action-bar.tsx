@@ -18,6 +18,7 @@ export const actionIcons: Readonly<Record<MailAction, IconName>> = {
   archive: 'archive',
   delete: 'trash',
   move: 'move',
+  copy: 'copy',
   junk: 'block',
   read: 'mailOpen',
   unread: 'mail',

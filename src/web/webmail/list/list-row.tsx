@@ -51,7 +51,6 @@ export function ListRow({ controller, route, row, index, isSelected, tabIndex }:
     const target = targetOf();
     if (!controller.can('move', target)) return event.preventDefault();
     startDrag(event, {
-      accountId: list.cache.accountId,
       label: (list.view.isThreaded ? t.conversationCount : t.messageCount)(isSelected ? controller.selectedCount : 1),
       accepts: ({ mailbox }) => mailbox.myRights.mayAddItems && mailbox.id !== list.scope.folderId,
       drop: (mailboxId) => controller.run('move', target, mailboxId),

@@ -1,11 +1,10 @@
-/** Drags conversations and folders onto a folder of the same account. */
+/** Drags conversations and folders onto a folder. */
 import { useState } from 'preact/hooks';
 import type { FolderNode } from '../client/folder-tree.ts';
 
 interface Dragged {
-  readonly accountId: string;
   readonly label: string;
-  readonly accepts: (target: FolderNode) => boolean;
+  readonly accepts: (target: FolderNode, accountId: string) => boolean;
   readonly drop: (mailboxId: string) => void;
 }
 
@@ -34,7 +33,7 @@ function endDrag(): void {
 export function useDropTarget(accountId: string, node: FolderNode) {
   const [isOver, setIsOver] = useState(false);
   const onDragOver = (event: DragEvent): void => {
-    if (!event.dataTransfer?.types.includes(TYPE) || dragged?.accountId !== accountId || !dragged.accepts(node)) return;
+    if (!event.dataTransfer?.types.includes(TYPE) || !dragged?.accepts(node, accountId)) return;
     event.preventDefault();
     setIsOver(true);
   };

@@ -155,6 +155,8 @@ test('share actions: a share is added, raised and ended: the colleague may do ju
   await assert.rejects(save(), { code: 'NotPermitted' });
   await share('ben@a.test', 'write');
   await save();
+  const outdated = run(anna, shareActions.share, { collection, grantee: 'ben@a.test', level: 'read', version: null });
+  await assert.rejects(outdated, { code: 'PreconditionFailed' });
   const granteeGuid = ben.user.guid;
   assert.deepEqual(await run(anna, shareActions.shares, { collection }), [
     { guid: granteeGuid, address: 'ben@a.test', level: 'write' },
