@@ -31,7 +31,7 @@ async function office(t: TestContext) {
   const anna = await world.addUser('anna@example.org');
   const bo = await world.addUser('bo@example.org', 1);
   const cy = await world.addUser('cy@example.org');
-  for (const { user } of [anna, bo]) await info.store.recipients.access.setDelegate(info.mailbox.id, user.guid, true);
+  for (const { user } of [anna, bo]) await info.store.recipients.access.setAccess(info.mailbox.id, user.guid, 'full');
   await info.store.settings.setRights(info.inbox.id, { ...cy.user, rights: 'lr' });
   const messages = [1, 2, 3, 4].map((uid) => newMessage(`news ${uid}`, { flags: uid === 1 ? FLAG_SEEN : 0 }));
   await info.store.append(info.inbox.id, messages);

@@ -68,10 +68,7 @@ async function copyAsReader(page: Page, demo: Demo): Promise<void> {
 
 /** She has Agenda already, in another folder. */
 async function moveAsEditor(page: Page, demo: Demo): Promise<void> {
-  await page
-    .locator('.mail-row', { hasText: 'Agenda' })
-    .getByRole('button', { name: 'Delete' })
-    .waitFor({ state: 'attached' });
+  await page.getByText('Read-only', { exact: true }).waitFor({ state: 'detached' });
   await choose(page, 'Agenda', 'Move to', `${ASSISTANT}: Inbox`);
   await row(page, 'Agenda').waitFor({ state: 'detached' });
   await page.getByText(`1 message moved to ${ASSISTANT}: Inbox`).waitFor();

@@ -218,7 +218,8 @@ async function readShared(page: Page): Promise<void> {
   await page.getByRole('heading', { name: 'Holiday plan' }).waitFor();
   await shows(page, 'Read-only');
   await shows(page, `Team · ${COLLEAGUE}`);
-  assert.equal(await page.locator('.action-bar button').count(), 0);
+  const buttons = page.locator('.action-bar button');
+  assert.equal(await buttons.count(), await buttons.and(button(page, 'Copy to')).count(), 'she can only copy');
 }
 
 async function usePhone(page: Page): Promise<void> {
