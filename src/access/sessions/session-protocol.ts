@@ -40,7 +40,7 @@ export interface SessionLink<State = ResumeState> {
   readonly onRest: (rest: State) => void;
   /** 16 bytes that identify the client's connection across failovers. */
   readonly connectionId: Buffer;
-  /** Opens a channel for requests to the front end, one at a time. Absent if the session stays within its storage group. */
+  /** Opens a channel for requests to the front end, one at a time. Absent if the session stays in its storage group. */
   readonly connect?: ((handlers: Readonly<Record<string, RpcHandler>>) => Promise<Rpc>) | undefined;
 }
 

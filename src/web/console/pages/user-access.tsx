@@ -17,6 +17,7 @@ const typeLabels: Readonly<Record<AccessType, string>> = {
   OpenIdLink: 'OpenID account',
   Session: 'Open session',
   FullAccess: 'Full access for',
+  ReadPermission: 'Read-only access for',
   FolderRight: 'Folders shared with',
   PublishedCalendar: 'Published calendar',
   SendAs: 'Send As for',
