@@ -68,6 +68,8 @@ export class ClusterService implements CopyRequests {
   readonly #resources = new Map<string, CopyResource>();
   readonly #failed: FailedCopies;
   #peeked: { document: RegisterDocument; seenAtMs: number } | undefined;
+  /** The incarnation of the set of votes when a document was last chosen. */
+  #chosenIncarnation: number | undefined;
   #loops: PeriodicTask[] = [];
   #isStopped = false;
   #hasMajority = false;
@@ -169,8 +171,8 @@ export class ClusterService implements CopyRequests {
     for (const loop of this.#loops) loop.trigger();
   }
 
-  ping(): Promise<void> {
-    return Promise.resolve();
+  ping(): Promise<{ hasNewVotes: boolean }> {
+    return Promise.resolve({ hasNewVotes: this.#register.incarnation !== this.#chosenIncarnation });
   }
 
   /**
@@ -341,6 +343,7 @@ export class ClusterService implements CopyRequests {
 
   /** Compares a chosen document with what runs on this host. */
   #reconcile(document: RegisterDocument): void {
+    this.#chosenIncarnation = this.#register.incarnation;
     this.#obeyed.chosen(document);
     this.#steppingDown.noteChosen(document);
     this.#addresses?.chosen(document);

@@ -223,6 +223,9 @@ export interface CopyRequests {
   giveUpLease(storageGroup: string, epoch: number, reason: string): Promise<RequestResult>;
   /** Requests a renewal now, because the copy cannot respond until it has one. */
   nudge(): void;
-  /** Does nothing. A slow response shows that the service has stalled. */
-  ping(): Promise<void>;
+  /**
+   * A slow response shows that the service has stalled. `hasNewVotes`: the set of votes has changed, and this host has
+   * not yet decided anything with the new one.
+   */
+  ping(): Promise<{ readonly hasNewVotes: boolean }>;
 }

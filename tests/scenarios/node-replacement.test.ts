@@ -3,10 +3,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
 import { resumeCopy } from '../../src/cluster/register/configuration/configuration-changes.ts';
+import { bothWays, cut } from '../../src/sim/faults/fault.ts';
 import { Replacement, replacementOrders } from '../../src/sim/faults/node-replacement.ts';
 import type { SimulatedHost } from '../../src/sim/host/simulated-host.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
+import { logOf } from '../support/witness-stage.ts';
 
 const pair = { keeper: 'healthy', movesVotes: true, spares: ['node3'] } as const;
 
@@ -112,5 +114,20 @@ test('node replacement: the active node is destroyed during the seed, and the ol
     await stage.servesOn(old, 15_000);
     assert.equal((await stage.look()).messages.length, 9);
     replacement.seed();
+  }, pair);
+});
+
+test('node replacement: the votes change while the active node reaches neither node: a log counts throughout', async () => {
+  await scenario(async (stage) => {
+    const { cluster, active, passive } = stage;
+    await stage.deliver(2);
+    const heal = cut(cluster, bothWays(active.name, [passive.name, 'node3']));
+    stage.startLoad();
+    await stage.becomes('the log counts', () => logOf(stage) !== undefined, 5_000);
+    replacing(stage, passive).run('replace');
+    await stage.becomes('the votes change', () => cluster.register.chosen()?.votes !== undefined, 30_000);
+    await stage.stays('a log counts', () => logOf(stage) !== undefined, 4_000);
+    heal();
+    await stepsDone(stage);
   }, pair);
 });

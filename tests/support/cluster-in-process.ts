@@ -50,7 +50,7 @@ const requests: CopyRequests = {
   publishHint: granted,
   giveUpLease: granted,
   nudge: () => undefined,
-  ping: async () => undefined,
+  ping: async () => ({ hasNewVotes: false }),
 };
 const unused = (): Promise<never> => Promise.reject(new Error('This cluster has no passwords and no search thread'));
 

@@ -61,6 +61,8 @@ export interface PeekOptions {
 }
 
 export interface Register {
+  /** Grows when this host learns of a new set of votes. Absent if the set cannot change. */
+  readonly incarnation?: number | undefined;
   /** Never rejects for a failure of disk or network, only for a bug in `decide`. */
   change(decide: Decide, options: ChangeOptions): Promise<ChangeOutcome>;
   /**

@@ -229,13 +229,17 @@ export class WitnessMembership {
     }
   }
 
-  /** Takes a step that gives the writer up, unless a stall of the service has delayed the renewal. */
+  /**
+   * Takes a step that gives the writer up, unless the renewal is late for another reason: the service has stalled, or
+   * it is waiting for a silent vote, as it does once in a new set of votes (V1, V2).
+   */
   async #leaveSlowKeeper(step: WitnessStep, { slowsRenewals }: WitnessFacts): Promise<void> {
     const { clock, requests } = this.#options;
     if (slowsRenewals) {
       const askedMs = clock.monotonicMs();
-      await requests.ping().catch(ignoreProblem);
-      if (clock.monotonicMs() - askedMs > this.#stallMs) return this.#stalls.ended(clock.monotonicMs());
+      const service = await requests.ping().catch(ignoreProblem);
+      const nowMs = clock.monotonicMs();
+      if (service?.hasNewVotes || nowMs - askedMs > this.#stallMs) return this.#stalls.ended(nowMs);
     }
     this.#noteFault(`The witness log was stopped, because ${slowsRenewals ? LATE_RENEWALS : LATE_COMMITS}`, 'slow');
     await this.#take(step);

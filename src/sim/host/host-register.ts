@@ -76,6 +76,9 @@ function heldToItsWord(register: Register, { name, movingVotes, onInternalError 
     `${document?.nodes[name]?.incarnation}/${document?.nodes[name]?.lease}`;
   return {
     peek: (options) => register.peek(options),
+    get incarnation() {
+      return register.incarnation;
+    },
     change: async (decide, options) => {
       const renewed: RegisterDocument[] = [];
       const noting: Decide = (document) => {

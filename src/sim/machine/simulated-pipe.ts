@@ -205,7 +205,7 @@ export class PipedRequests implements CopyRequests {
     return this.#calls.call(() => this.#service.requestGrow(storageGroup, epoch, joiner));
   }
 
-  ping(): Promise<void> {
+  ping(): Promise<{ hasNewVotes: boolean }> {
     return this.#calls.call(() => this.#service.ping());
   }
 
