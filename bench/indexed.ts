@@ -10,7 +10,7 @@ export async function indexed(cluster: {
   const startMs = performance.now();
   // The backlog is reported with each commit of the database, so a single report of zero is not enough.
   let doneMs = performance.now();
-  for (let idle = 0; idle < INDEX_LOOKS; ) {
+  for (let idle = 0; idle < INDEX_LOOKS;) {
     await pause(1_000);
     const rows = await cluster.rowsOf('Get-ContentIndexStatus');
     const isDone = rows.every((row) => row['ContentIndexBacklog'] === 0);
@@ -28,7 +28,7 @@ export async function untilIndexesAre(
   lookMs: number,
   limitMs: number,
 ): Promise<void> {
-  for (const deadlineMs = performance.now() + limitMs; performance.now() < deadlineMs; ) {
+  for (const deadlineMs = performance.now() + limitMs; performance.now() < deadlineMs;) {
     const rows = await cluster.rowsOf('Get-ContentIndexStatus');
     if (rows.every((row) => row['ContentIndexState'] === state)) return;
     await pause(lookMs);

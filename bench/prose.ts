@@ -37,7 +37,7 @@ export class Prose {
     const random = new SeededRandom(1);
     const words = wordsByShare();
     const lines: string[] = [];
-    for (let bytes = 0; bytes < TEXT_BYTES; ) {
+    for (let bytes = 0; bytes < TEXT_BYTES;) {
       let line = '';
       while (line.length < LINE_CHARACTERS) line += ` ${words[random.below(words.length)]}`;
       lines.push(`${line.slice(1)}\r\n`);

@@ -203,7 +203,7 @@ async function fill(store: StorageGroup, folderId: number, messages: number): Pr
 /** Reads the rows page by page, as a FETCH of all messages does. */
 function readRows(store: StorageGroup, folderId: number): void {
   const page = 1_000;
-  for (let first = 1; ; ) {
+  for (let first = 1; ;) {
     const last = store.messages(folderId, first, MAX_UID, page).at(-1);
     if (last === undefined) return;
     first = last.uid + 1;

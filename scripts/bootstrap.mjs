@@ -1,6 +1,6 @@
 /**
  * Prepares a fresh machine: installs whatever is missing, then runs the real script on the project's own Node. This
- * file is plain JavaScript, because the Node that starts it may be as old as 20, which cannot run TypeScript.
+ * file is plain JavaScript, so that a Node which is too old can still say so.
  *
  *   node scripts/bootstrap.mjs scripts/ok.ts --option   everything, then that script
  *   node scripts/bootstrap.mjs --production             only what serving needs; runs nothing
@@ -38,7 +38,7 @@ const installLock = join(root, '.installing');
 const INSTALL_WAIT_MS = 15 * 60_000;
 const INSTALL_POLL_MS = 200;
 
-const nodeFloor = '24.21.0';
+const nodeFloor = '26.10.0';
 /** Older SQLite versions can corrupt a WAL database that two connections use. */
 const sqliteFloor = '3.51.3';
 

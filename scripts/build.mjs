@@ -9,7 +9,7 @@
  *
  * All output files are in one folder, so that a relative reference (`new URL('./x.ts', import.meta.url)`) works from
  * any of them. Each file appears atomically, and the entry points last, because a command may start during the build.
- * This script is plain JavaScript for Node 20, which may be the version that first starts a package.
+ * This script is plain JavaScript, because Node runs no TypeScript below node_modules, where a package is installed.
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -129,7 +129,7 @@ const { outputFiles } = await build({
   splitting: true,
   format: 'esm',
   platform: 'node',
-  target: 'node24',
+  target: 'node26',
   banner: { js: require },
   define: { 'process.env.HOLDFAST_BUILD': JSON.stringify(buildName) },
   plugins: [neighbours, lazyHttp, leanPackages, adobeCmaps],

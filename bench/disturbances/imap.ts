@@ -102,7 +102,7 @@ async function listsByPop(place: Place, begin: () => void): Promise<void> {
   const socket = await LineSocket.open(address, ports['pop3'] ?? 0, ANSWER_TIMEOUT_MS);
   begin();
   socket.write(`USER ${user}\r\nPASS ${password}\r\nLIST\r\nUIDL\r\n`);
-  for (let lists = 0; lists < 2; ) {
+  for (let lists = 0; lists < 2;) {
     const line = await socket.readLine();
     if (line.startsWith('-ERR')) throw new Error(`A command is answered with ${line}`);
     if (line === '.') lists += 1;

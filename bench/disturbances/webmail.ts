@@ -53,7 +53,7 @@ function listsPages(
   return async (place, begin) => {
     const { act, guid } = await logIn(await user(place));
     begin();
-    for (let page = await act(name, input(guid)); page.hasMore; )
+    for (let page = await act(name, input(guid)); page.hasMore;)
       page = await act(name, { ...input(guid), token: page.token });
   };
 }

@@ -7,7 +7,7 @@ import { writeSync } from 'node:fs';
 import { relative } from 'node:path';
 import { after, beforeEach, run } from 'node:test';
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import '../../tests/support/caller-proxy.ts';
 import { SEED } from '../../tests/support/seed.ts';
 import { CpuMeter } from './cpu-meter.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as b from './binary.ts';
 import { isProblem } from './problem.ts';
 
@@ -45,10 +45,10 @@ test('binary: what is not of the layout is refused by its name', () => {
   for (const [hex, reason] of Object.entries(refused)) assert.throws(() => b.decode(sample, bytesOf(hex)), reason);
 });
 
-test('binary: any bytes: a value that is written back the same, or Malformed', () => {
+test('binary: any bytes: a value that is written back the same, or Malformed', async () => {
   const whole = bytesOf(HEX);
   const damage = fc.tuple(fc.nat(whole.length - 1), fc.nat(255), fc.nat(whole.length));
-  fc.assert(
+  await fc.assert(
     fc.property(damage, ([at, byte, length]) => {
       try {
         const read = b.decode(sample, whole.with(at, byte).subarray(0, length));

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BoundedMap } from './bounded-map.ts';
 
-test('bounded map: any changes: hold the newest entries that fit, and report each eviction', () => {
+test('bounded map: any changes: hold the newest entries that fit, and report each eviction', async () => {
   const change = fc.tuple(fc.constantFrom('set', 'set', 'set', 'delete', 'clear'), fc.nat(5), fc.nat(12));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { size: 'medium' }), (changes) => {
       const evicted: unknown[] = [];
       const map = new BoundedMap<number, number>(10, {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AssertionError } from './assert.ts';
 import { ByteReader, ByteWriter } from './bytes.ts';
 import { isProblem } from './problem.ts';
@@ -40,8 +40,8 @@ function read(reader: ByteReader, one: Field): unknown {
 
 const isMalformed = (error: unknown): boolean => isProblem(error, 'Malformed');
 
-test('bytes: any fields in any order: come back as they were written', () => {
-  fc.assert(
+test('bytes: any fields in any order: come back as they were written', async () => {
+  await fc.assert(
     fc.property(fc.array(field), fc.nat(8), (fields, capacity) => {
       const writer = new ByteWriter(capacity);
       for (const one of fields) write(writer, one);
@@ -53,8 +53,8 @@ test('bytes: any fields in any order: come back as they were written', () => {
   );
 });
 
-test('bytes: a view inside a larger memory: is read at its own place', () => {
-  fc.assert(
+test('bytes: a view inside a larger memory: is read at its own place', async () => {
+  await fc.assert(
     fc.property(fc.maxSafeNat(), fc.nat(50), fc.nat(50), (value, before, after) => {
       const inner = new ByteWriter().varint(value).finish();
       const outer = Buffer.concat([Buffer.alloc(before, 0xff), inner, Buffer.alloc(after, 0xff)]);
@@ -67,9 +67,9 @@ test('bytes: a view inside a larger memory: is read at its own place', () => {
   );
 });
 
-test('bytes: hostile bytes: end in a value inside them or in Malformed, whatever is asked of them', () => {
+test('bytes: hostile bytes: end in a value inside them or in Malformed, whatever is asked of them', async () => {
   const request = fc.constantFrom('u8', 'u32', 'u64', 'varint', 'count', 'bytes', 'string', 'end');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 64 }), fc.array(request), (bytes, requests) => {
       const reader = new ByteReader(bytes);
       for (const ask of requests) {

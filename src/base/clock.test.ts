@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AssertionError } from './assert.ts';
 import { sleep } from './clock.ts';
 import { ManualClock } from './testing/manual-clock.ts';
@@ -21,7 +21,7 @@ test('clock: sleep: ends when its time has passed and not before', async () => {
 
 test('manual clock: timers: fire in the order of their time, then in the order in which they were set', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.nat(50), { maxLength: 30 }), async (delays) => {
+    fc.property(fc.array(fc.nat(50), { maxLength: 30 }), async (delays) => {
       const clock = new ManualClock({ monotonicMs: 1000 });
       const fired: { index: number; atMs: number }[] = [];
       for (const [index, delayMs] of delays.entries()) {

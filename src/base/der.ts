@@ -14,7 +14,7 @@ const EXTENSIONS_TAG = 0xa3;
 /** The elements that follow each other in `bytes`, up to the first one that is malformed. */
 export function elementsIn(bytes: Buffer | undefined): readonly DerElement[] {
   const elements: DerElement[] = [];
-  for (let at = 0; bytes !== undefined && at + 2 <= bytes.length; ) {
+  for (let at = 0; bytes !== undefined && at + 2 <= bytes.length;) {
     const first = bytes.readUInt8(at + 1);
     const lengthBytes = first < LONG_LENGTH ? 0 : first - LONG_LENGTH;
     const start = at + 2 + lengthBytes;

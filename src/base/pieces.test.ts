@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BYTES_PER_TURN } from './async/turns.ts';
 import { crc32 } from './checksum.ts';
 import { crc32OfPieces, partOf, piecesInOrder, piecesOf, streamOfPieces, wholeOf } from './pieces.ts';
@@ -16,7 +16,7 @@ async function inFile(bytes: Buffer) {
 test('pieces: a beginning in memory and the rest in a file: any range reads as of the whole', async () => {
   const place = fc.nat(60);
   await fc.assert(
-    fc.asyncProperty(fc.uint8Array({ maxLength: 50 }), place, place, place, async (all, cut, offset, length) => {
+    fc.property(fc.uint8Array({ maxLength: 50 }), place, place, place, async (all, cut, offset, length) => {
       const whole = Buffer.from(all);
       const pieces = piecesOf(whole.subarray(0, cut), await inFile(whole.subarray(cut)));
       assert.equal(pieces.sizeBytes, whole.length);
@@ -45,7 +45,7 @@ test('pieces: of chunks that only come in order: any reads, asked at once, are a
   const chunksOf = fc.array(fc.uint8Array({ maxLength: 9 }), { maxLength: 9 });
   const rangesOf = fc.array(fc.tuple(fc.nat(60), fc.nat(20)));
   await fc.assert(
-    fc.asyncProperty(chunksOf, rangesOf, async (chunks, ranges) => {
+    fc.property(chunksOf, rangesOf, async (chunks, ranges) => {
       const whole = Buffer.concat(chunks);
       const { read } = piecesInOrder(whole.length, async function* () {
         for (const chunk of chunks) yield Buffer.from(chunk);

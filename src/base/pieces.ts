@@ -50,7 +50,7 @@ export function piecesInOrder(sizeBytes: number, begin: () => AsyncIterator<Buff
   const fill = async (offset: number, memory: Buffer): Promise<Buffer> => {
     const here = place !== undefined && place.start <= offset ? place : { chunks: begin(), chunk: NOTHING, start: 0 };
     place = undefined;
-    for (let at = 0; at < memory.length; ) {
+    for (let at = 0; at < memory.length;) {
       if (offset + at < here.start + here.chunk.length) at += here.chunk.copy(memory, at, offset + at - here.start);
       else {
         const next = await here.chunks.next();

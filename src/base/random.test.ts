@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SeededRandom } from './random.ts';
 
-test('random: one seed: gives one history, another seed another', () => {
-  fc.assert(
+test('random: one seed: gives one history, another seed another', async () => {
+  await fc.assert(
     fc.property(fc.maxSafeNat(), (seed) => {
       const first = new SeededRandom(seed);
       const again = new SeededRandom(seed);
@@ -29,8 +29,8 @@ test('random: a known seed: gives the numbers that recorded seeds rely on', () =
   );
 });
 
-test('random: below a bound: stays below it and reaches every value', () => {
-  fc.assert(
+test('random: below a bound: stays below it and reaches every value', async () => {
+  await fc.assert(
     fc.property(fc.maxSafeNat(), fc.integer({ min: 1, max: 2 ** 32 }), (seed, bound) => {
       const random = new SeededRandom(seed);
       for (let draw = 0; draw < 20; draw++) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sampled } from '../base/testing/sample.ts';
 import { parseCalendarObject, printCalendar } from './calendar-object.ts';
 import { calendarLimits } from './limits.ts';
@@ -88,7 +88,7 @@ test('calendar object: a reply without DTSTART and with a control character: acc
   assert.equal(reply.master?.getFirstPropertyValue('comment'), 'a b');
 });
 
-test('calendar object: any text in a value and a parameter: printed within 75 octets and read back', () => {
+test('calendar object: any text in a value and a parameter: printed within 75 octets and read back', async () => {
   const text = fc.string({ unit: fc.constantFrom('😀', ...'a é€\\;:,"^\n'.split('')), size: 'large', maxLength: 200 });
   const property = fc.property(text, (value) => {
     const { root, master } = objectOf(event(START));
@@ -98,7 +98,7 @@ test('calendar object: any text in a value and a parameter: printed within 75 oc
     const summary = parseCalendarObject(printed).master?.getFirstProperty('summary');
     assert.deepEqual([summary?.getFirstValue(), summary?.getParameter('x-note')], [value, value]);
   });
-  fc.assert(property, { seed: 1, numRuns: sampled(300) });
+  await fc.assert(property, { seed: 1, numRuns: sampled(300) });
 });
 
 test('calendar object: a long list as the last parameter: the value begins after it', () => {

@@ -35,7 +35,7 @@ export type Packer = (position: number) => PackedRun | undefined;
 /** Accepts LF and a byte order mark. A line that is longer than any object is cut, which keeps each step short. */
 export function* unfoldedLines(text: string, packer?: Packer): Generator<Line> {
   let position = text.startsWith('\ufeff') ? 1 : 0;
-  for (let next = 1; position < text.length; ) {
+  for (let next = 1; position < text.length;) {
     const [number, first] = [next, position];
     const run = packer?.(position);
     if (run !== undefined) {

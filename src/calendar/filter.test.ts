@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as v from 'valibot';
 import { runToEnd } from '../base/async/turns.ts';
 import { sampled } from '../base/testing/sample.ts';
@@ -96,13 +96,13 @@ test('filter: properties, parameters and collations: RFC 4791 9.7', () => {
   assert.ok(matchesFilter(object, inCalendar({ name: 'VTODO', isNotDefined: true })));
 });
 
-test('filter: long keys in repetitive text: the same answer as includes', () => {
+test('filter: long keys in repetitive text: the same answer as includes', async () => {
   const text = (most: number) => fc.array(fc.constantFrom('a'.repeat(9), 'a', 'b'), { maxLength: most });
   const agrees = fc.property(text(40), text(6), (pieces, keyPieces) => {
     const [whole, key] = [pieces.join(''), keyPieces.join('')];
     return containsText(whole, key) === whole.includes(key);
   });
-  fc.assert(agrees, { seed: 1, numRuns: sampled(3_000) });
+  await fc.assert(agrees, { seed: 1, numRuns: sampled(3_000) });
   const accented = 'xé̱'.repeat(100);
   assert.equal(COLLATIONS['i;unicode-casemap'](accented), accented.toUpperCase().normalize('NFKD'));
 });

@@ -58,7 +58,7 @@ export function* ruleTimes(rule: Rule, fromMs: number, toMs: number, budget: Bud
   const [firstMs, lastMs] = [Math.max(fromMs, rule.startMs + 1), Math.min(toMs, rule.untilMs)];
   const nextDay = daySelector(rule.days, budget);
   const [origin, times] = [periodAt(rule, rule.startMs), timesPerBase(rule)];
-  for (let cursorMs = firstMs; cursorMs <= lastMs; ) {
+  for (let cursorMs = firstMs; cursorMs <= lastMs;) {
     cursorMs = Math.max(cursorMs, nextDay(startOfDay(cursorMs), lastMs));
     const period = origin + Math.ceil((periodAt(rule, cursorMs) - origin) / rule.interval) * rule.interval;
     if (!(cursorMs <= lastMs && periodStart(rule, period) <= lastMs)) return;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_PAST_FAILOVERS } from './limits.ts';
 import type { PastFailover } from './register/document-records.ts';
 import { parseRegisterDocument } from './register/document-schema.ts';
@@ -56,7 +56,7 @@ test('past takeovers: async, and records are missing: the story says so', async 
   assert.deepEqual([story?.how, story?.missingGenerations], ['dial', 2]);
 });
 
-test('past takeovers: whatever a clock or a reason is: the register takes it, and keeps the last ones only', () => {
+test('past takeovers: whatever a clock or a reason is: the register takes it, and keeps the last ones only', async () => {
   const anyNumber = fc.oneof(fc.double(), fc.integer());
   const told = fc.record({
     reason: fc.string({ maxLength: 2_000 }),
@@ -64,7 +64,7 @@ test('past takeovers: whatever a clock or a reason is: the register takes it, an
     silentMs: anyNumber,
     since: anyNumber,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(told, { maxLength: 2 * MAX_PAST_FAILOVERS }), (all) => {
       let document = documentOf();
       for (const [index, { since, ...facts }] of all.entries()) {

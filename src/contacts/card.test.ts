@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as v from 'valibot';
 import { isProblem } from '../base/problem.ts';
 import { COLLATIONS } from '../calendar/text-match.ts';
@@ -50,7 +50,7 @@ test('vCard: invalid, old and large cards: each refusal names its precondition',
   for (const [text, code] of cases) assert.throws(() => parseCard(text), { code });
 });
 
-test('vCard: damaged anywhere: refused, or shown and saved with the same fields', () => {
+test('vCard: damaged anywhere: refused, or shown and saved with the same fields', async () => {
   const noise = fc.string({ unit: fc.constantFrom(...Array.from('\\;:,"=.\r\n é')), maxLength: 4 });
   const property = fc.property(fc.nat(APPLE.length), fc.nat(5), noise, (at, removed, inserted) => {
     try {
@@ -61,7 +61,7 @@ test('vCard: damaged anywhere: refused, or shown and saved with the same fields'
       if (!isProblem(error)) throw error;
     }
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 test('contact form: saved without a change: the card is the same', () => {
@@ -83,7 +83,7 @@ test('contact form: fields changed and removed: labels follow their property, an
   assert.equal(printCard(edited, 'a-1', parsed), expected.replace(/item2.*\r\n/g, ''));
 });
 
-test('contact form: any text in any field: it stays text, in lines of at most 75 bytes', () => {
+test('contact form: any text in any field: it stays text, in lines of at most 75 bytes', async () => {
   const text = fc
     .string({ unit: fc.constantFrom(...Array.from('\\;:,"\nn é😀'), 'END:VCARD'), maxLength: 60 })
     .map((end) => `a${end}`);
@@ -107,7 +107,7 @@ test('contact form: any text in any field: it stays text, in lines of at most 75
     assert.deepEqual(contactOf(parseCard(printed)), contact);
     assert.ok(printed.split('\r\n').every((line) => Buffer.byteLength(line) <= 75));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('address book query: each kind of test: matches as RFC 6352 defines', () => {

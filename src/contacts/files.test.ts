@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { csvRows } from '../base/text/csv-rows.ts';
 import { parseCard } from './card.ts';
 import { contactOf, printCard } from './contact.ts';
@@ -81,7 +81,7 @@ test('.vcf file: cut, nested, joined and oversized cards: the others are read, a
   ]);
 });
 
-test('.vcf file: damaged anywhere: something is reported, and importing the result again changes nothing', () => {
+test('.vcf file: damaged anywhere: something is reported, and importing the result again changes nothing', async () => {
   const property = fc.property(fc.nat(OLD.length), fc.nat(9), fc.string({ unit: 'binary-ascii' }), (at, cut, noise) => {
     const { texts, remarks } = vcf(`\n\n${OLD.slice(0, at)}${noise}${OLD.slice(at + cut)}`);
     assert.ok(texts.length + remarks.length > 0);
@@ -90,7 +90,7 @@ test('.vcf file: damaged anywhere: something is reported, and importing the resu
       texts.map((text) => contactOf(parseCard(text))),
     );
   });
-  fc.assert(property, { numRuns: 200, seed: 1, examples: [[50, 0, '\0']] });
+  await fc.assert(property, { numRuns: 200, seed: 1, examples: [[50, 0, '\0']] });
 });
 
 const ZOE: Contact = {
@@ -195,7 +195,7 @@ test('contact files: an unknown code page: is refused with its line, in a table 
   assert.throws(() => [...splitCardFile(Buffer.from('BEGIN:VCARD\nFN:Pawe\xb3\nEND:VCARD', 'latin1'))], refusal);
 });
 
-test('CSV export: formulas in any position: no spreadsheet runs one, and the import restores the text', () => {
+test('CSV export: formulas in any position: no spreadsheet runs one, and the import restores the text', async () => {
   const note = fc.string({ unit: fc.constantFrom(...Array.from('=+-@\'";,\t\n A')) }).map((text) => `${text}A`.trim());
   const property = fc.property(note, (text) => {
     const contact = { ...ZOE, note: text };
@@ -204,7 +204,7 @@ test('CSV export: formulas in any position: no spreadsheet runs one, and the imp
     assert.doesNotMatch(csvRows(row, ',')[0]?.cells.at(-1) ?? '=', /(?:^|[;\t\n])[ "]*[=+@-]/);
     assert.match(row, /,\+47 1,/);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('CSV export: more numbers than columns: the others are in the note', () => {

@@ -66,7 +66,7 @@ export function parameterValues(property: Property, name: string): readonly stri
 export function printProperty({ head, value }: Pick<Property, 'head' | 'value'>): string {
   const bytes = Buffer.from(`${head}:${value}`);
   const lines: string[] = [];
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     let end = start + LINE_BYTES - (start === 0 ? 0 : 1);
     while (((bytes[end] ?? 0) & 0xc0) === 0x80) end -= 1;
     lines.push(bytes.toString('utf8', start, end));

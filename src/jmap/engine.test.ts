@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { EventEmitter, on } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../base/async/turns.ts';
 import { countInTurns } from '../base/testing/count-in-turns.ts';
 import { HANG_LIMIT_MS } from '../base/testing/hang-limit.ts';
@@ -46,7 +46,7 @@ const grant = (owner: TestUser, guid: string, isGranted = true) =>
 const stateOf = async (user: TestUser) => (await user.call('Email/get', { ids: [] })).state;
 const body = (request: object) => Buffer.from(JSON.stringify({ using: [CORE, MAIL], methodCalls: [], ...request }));
 
-test('JMAP requests: any JSON is accepted as arguments, and malformed requests get the error of the RFC', () => {
+test('JMAP requests: any JSON is accepted as arguments, and malformed requests get the error of the RFC', async () => {
   const property = fc.property(fc.jsonValue(), (value) => {
     const methodCalls = [['Core/echo', { value, brackets: `\\"${'['.repeat(400)}` }, '']];
     assert.equal(
@@ -54,7 +54,7 @@ test('JMAP requests: any JSON is accepted as arguments, and malformed requests g
       JSON.stringify(methodCalls),
     );
   });
-  fc.assert(property);
+  await fc.assert(property);
   const refused = [
     [Buffer.from('{'), /notJSON/],
     [Buffer.from([0x22, 0xff, 0x22]), /notJSON/],

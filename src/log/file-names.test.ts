@@ -54,7 +54,7 @@ async function heldWorld(disk = new MemoryDisk(), more: Partial<LogOptions> = {}
 
 /** Appends until the log is in a new file, and waits until that is durable. */
 async function fillFile({ log }: LogWorld): Promise<void> {
-  for (const { generation } = log; log.generation === generation; )
+  for (const { generation } = log; log.generation === generation;)
     log.append(KIND, payloadOf(log.endLsn, RECORD_BYTES));
   await log.durable(log.endLsn);
 }

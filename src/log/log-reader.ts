@@ -22,8 +22,7 @@ import { acceptRecord } from './scan.ts';
 
 /** The log as a stream: what shipping sends, and what a passive copy hands to `startFile` and `appendFrame`. */
 export type LogItem =
-  | { type: 'file'; generation: number; header: Buffer }
-  | { type: 'record'; lsn: number; frame: Buffer };
+  { type: 'file'; generation: number; header: Buffer } | { type: 'record'; lsn: number; frame: Buffer };
 
 export interface LogPlace {
   lsn: number;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeRecord, encodeRecord, frameBytes, MAX_FRAME_BYTES, RECORD_HEAD_BYTES } from './record.ts';
 
 const SALT = 0x1234;
@@ -12,8 +12,8 @@ const fields = fc.record({
   payload: fc.uint8Array({ maxLength: 300 }),
 });
 
-test('record: any fields: come back as they went in, padded to eight bytes', () => {
-  fc.assert(
+test('record: any fields: come back as they went in, padded to eight bytes', async () => {
+  await fc.assert(
     fc.property(fields, (written) => {
       const frame = encodeRecord(written, SALT);
       assert.equal(frame.length, frameBytes(written.payload.length));
@@ -59,8 +59,8 @@ test('record: a length that lies: is refused before anything is allocated', () =
   }
 });
 
-test('record: any bytes: are answered without an exception', () => {
-  fc.assert(
+test('record: any bytes: are answered without an exception', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       assert.notEqual(decodeRecord(Buffer.from(bytes), 0, SALT).state, 'record');
     }),

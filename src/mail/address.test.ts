@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Address,
   addressKeys,
@@ -121,14 +121,14 @@ test('address: a quoted at sign: cannot move the domain', () => {
   assert.notEqual(canonicalAddress('"a@x"@y'), canonicalAddress('a@x'));
 });
 
-test('address: any text: parse of print is the same address, and the key is stable', () => {
+test('address: any text: parse of print is the same address, and the key is stable', async () => {
   const piece = fc.oneof(
     fc.constantFrom('a', 'B', '.', '@', '"', '\\', ' ', '-', '[', ']', '1', 'é', 'ß', 'x.example', 'xn--', 'bcher-kva'),
     fc.string({ unit: 'binary' }),
   );
   const anything = fc.array(piece, { maxLength: 12 }).map((pieces) => pieces.join(''));
   const quoted = anything.map((text) => `"${text.replace(/["\\]/g, '\\$&')}"@x.example`);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(anything, quoted), (text) => {
       const address = parseAddress(text);
       const key = canonicalAddress(text);
@@ -142,12 +142,12 @@ test('address: any text: parse of print is the same address, and the key is stab
   );
 });
 
-test('address: a short one, and the same with a domain that makes it long: both are addresses, or neither is', () => {
+test('address: a short one, and the same with a domain that makes it long: both are addresses, or neither is', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'aZ0_+-.@ \n\u212a'.split('')), maxLength: 9 });
   const more = `.${'x'.repeat(63)}`;
   const property = fc.property(text, text, (local, domain) => {
     const short = parseAddress(`${local}@${domain}`);
     assert.deepEqual(short && { ...short, domain: short.domain + more }, parseAddress(`${local}@${domain}${more}`));
   });
-  fc.assert(property, { numRuns: 5_000 });
+  await fc.assert(property, { numRuns: 5_000 });
 });

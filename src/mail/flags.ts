@@ -22,8 +22,7 @@ const NAMES: readonly (readonly [number, string])[] = [
 const BITS = new Map<string, number>(NAMES.map(([bit, name]) => [name.toLowerCase(), bit]));
 
 export type Flag =
-  | { readonly kind: 'system'; readonly bit: number }
-  | { readonly kind: 'keyword'; readonly keyword: string };
+  { readonly kind: 'system'; readonly bit: number } | { readonly kind: 'keyword'; readonly keyword: string };
 
 /**
  * Undefined for a flag that a client cannot set: \Recent, an unknown name with a backslash, or anything but an atom.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   formatInternalDate,
   parseInternalDate,
@@ -11,7 +11,7 @@ import {
 } from './internal-date.ts';
 import { assertLinear } from './testing/linear.ts';
 
-test('internal date: RFC 3501 form: there and back', () => {
+test('internal date: RFC 3501 form: there and back', async () => {
   assert.equal(parseInternalDate('17-Jul-1996 02:44:25 -0700'), Date.UTC(1996, 6, 17, 9, 44, 25));
   assert.equal(formatInternalDate(Date.UTC(2026, 10, 2, 3, 4, 5)), ' 2-Nov-2026 03:04:05 +0000');
   assert.equal(parseInternalDate(' 2-nov-2026 03:04:05 +0130'), Date.UTC(2026, 10, 2, 1, 34, 5));
@@ -21,7 +21,7 @@ test('internal date: RFC 3501 form: there and back', () => {
   assert.equal(formatInternalDate(first), ' 1-Jan-0000 00:00:00 +0000');
   assert.equal(formatInternalDate(last), '31-Dec-9999 23:59:59 +0000');
   assert.equal(parseInternalDate('01-Jan-0001 00:00:00 +0000'), -62_135_596_800_000);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: -62_135_596_800, max: 253_402_300_799 }), (seconds) => {
       assert.equal(parseInternalDate(formatInternalDate(seconds * 1_000)), seconds * 1_000);
     }),
@@ -75,7 +75,7 @@ test('message date: what programs have written: the moment', () => {
   assert.equal(parseMessageDay('Thu, 22 Aug 2002 23:59:59 -0700'), Date.UTC(2002, 7, 22));
 });
 
-test('message date: any text: nothing throws, however long', () => {
+test('message date: any text: nothing throws, however long', async () => {
   const piece = fc.constantFrom(
     '1',
     '99',
@@ -93,7 +93,7 @@ test('message date: any text: nothing throws, however long', () => {
     '1-Jan-1',
     'é',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
       const timeMs = parseMessageDate(pieces.join(''));
       assert.ok(timeMs === undefined || Number.isSafeInteger(timeMs));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compileListPattern } from './list-pattern.ts';
 import {
   decodeModifiedUtf7,
@@ -22,12 +22,12 @@ test('mailbox name: acceptable names: NFC, INBOX in capitals', () => {
   assert.deepEqual(parentNames('a/b/c'), ['a', 'a/b']);
 });
 
-test('mailbox name: as it was written: another spelling of the same name, or none', () => {
+test('mailbox name: as it was written: another spelling of the same name, or none', async () => {
   assert.equal(writtenMailboxName('inbox/Entwu\u0308rfe'), 'INBOX/Entwu\u0308rfe');
   assert.equal(writtenMailboxName('\u212a/u\u0308'), 'K/u\u0308');
   assert.equal(writtenMailboxName('a//b'), undefined);
   assert.equal(writtenMailboxName('u\u0308'.repeat(400)), '\u00fc'.repeat(400), 'too long as it was written');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme', maxLength: 20 }), (name) => {
       const written = writtenMailboxName(name.normalize('NFD'));
       assert.equal(written === undefined ? undefined : normaliseMailboxName(written), normaliseMailboxName(name));
@@ -106,8 +106,8 @@ test('modified UTF-7: every other spelling: refused', () => {
   }
 });
 
-test('modified UTF-7: any text: decode of encode is the identity; what decodes is what encode writes', () => {
-  fc.assert(
+test('modified UTF-7: any text: decode of encode is the identity; what decodes is what encode writes', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       const encoded = encodeModifiedUtf7(text);
       assert.match(encoded, /^[ -~]*$/);
@@ -116,7 +116,7 @@ test('modified UTF-7: any text: decode of encode is the identity; what decodes i
     { seed: 2060, numRuns: 300 },
   );
   const piece = fc.constantFrom('&', '-', 'A', 'O', 'Q', ',', '/', '2D3eAA', '=', 'a', '+');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
       const text = pieces.join('');
       const decoded = decodeModifiedUtf7(text);
@@ -151,7 +151,7 @@ test('list pattern: wildcards: star crosses levels, percent does not', () => {
     assert.equal(compileListPattern(pattern)(name), expected, `${name} ~ ${pattern}`);
 });
 
-test('list pattern: any name and pattern: the same as a backtracking matcher', () => {
+test('list pattern: any name and pattern: the same as a backtracking matcher', async () => {
   const matches = (name: string, pattern: string): boolean => {
     if (pattern === '') return name === '';
     if (pattern.startsWith('*') || pattern.startsWith('%')) {
@@ -162,7 +162,7 @@ test('list pattern: any name and pattern: the same as a backtracking matcher', (
   };
   const word = (alphabet: string[]) =>
     fc.array(fc.constantFrom(...alphabet), { maxLength: 9 }).map((letters) => letters.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(word(['a', 'b', '/']), word(['a', 'b', '/', '%', '*']), (name, pattern) => {
       assert.equal(compileListPattern(pattern)(name), matches(name, pattern));
     }),

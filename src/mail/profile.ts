@@ -74,7 +74,7 @@ export function describePhoto(bytes: Buffer): Photo | string {
 
 /** From the frame header (ITU-T T.81 B.2.2), or 0 if there is none. Like decoders, it skips bytes between segments. */
 function longerSideOfJpeg(bytes: Buffer): number {
-  for (let at = 2; at + 9 <= bytes.length; ) {
+  for (let at = 2; at + 9 <= bytes.length;) {
     const marker = bytes[at] === 0xff ? bytes.readUInt8(at + 1) : 0;
     if (marker >> 4 === 0xc && ![0xc4, 0xc8, 0xcc].includes(marker))
       return Math.max(bytes.readUInt16BE(at + 5), bytes.readUInt16BE(at + 7));

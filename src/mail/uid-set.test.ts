@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_SEQUENCE_RANGES, MAX_UID } from './limits.ts';
 import { assertLinear } from './testing/linear.ts';
 import { parseSequenceSet, resolve, UidSet } from './uid-set.ts';
@@ -63,7 +63,7 @@ test('uid set: four billion UIDs: one range', () => {
   assert.ok(set.has(MAX_UID));
 });
 
-test('uid set: any ranges: the same answers as a set of numbers', () => {
+test('uid set: any ranges: the same answers as a set of numbers', async () => {
   const range = fc
     .tuple(fc.integer({ min: 1, max: 60 }), fc.integer({ min: 0, max: 6 }))
     .map(([first, length]) => ({ first, last: first + length }));
@@ -73,7 +73,7 @@ test('uid set: any ranges: the same answers as a set of numbers', () => {
     for (const { first, last } of list) for (let uid = first; uid <= last; uid++) numbers.add(uid);
     return numbers;
   };
-  fc.assert(
+  await fc.assert(
     fc.property(ranges, ranges, (mine, theirs) => {
       const set = new UidSet();
       for (const { first, last } of mine) set.add(first, last);

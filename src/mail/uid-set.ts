@@ -140,7 +140,7 @@ export class UidSet {
     const result = new UidSet();
     const mine = this.#ranges;
     const theirs = other.#ranges;
-    for (let i = 0, j = 0; i < mine.length && j < theirs.length; ) {
+    for (let i = 0, j = 0; i < mine.length && j < theirs.length;) {
       const a = mine[i] as UidRange;
       const b = theirs[j] as UidRange;
       const first = Math.max(a.first, b.first);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isProblem } from '../base/problem.ts';
 import { parseUidlFormat } from './uidl-format.ts';
 
@@ -20,7 +20,7 @@ test('uidl format: both notations of Dovecot: give the ids that it gives', () =>
   assert.equal(parseUidlFormat('%f')({ uid: 1 }), undefined);
 });
 
-test('uidl format: anything else: is refused with the reason', () => {
+test('uidl format: anything else: is refused with the reason', async () => {
   const reasons = {
     '%m': /%m is not supported/,
     '%u%': /% is not/,
@@ -36,5 +36,5 @@ test('uidl format: anything else: is refused with the reason', () => {
       if (!isProblem(error, 'ParameterInvalid')) throw error;
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

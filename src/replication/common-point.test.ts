@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { makeLsn } from '../base/lsn.ts';
 import { lastCommonLsn, searchCommonLsn } from './common-point.ts';
 
@@ -30,7 +30,7 @@ test('common point: no epoch in common: there is none', () => {
 test('common point: one epoch had two writers: the search finds the last equal record in few comparisons', async () => {
   const lengths = fc.array(fc.integer({ min: 1, max: 100_000 }), { minLength: 1, maxLength: 4 });
   await fc.assert(
-    fc.asyncProperty(lengths, lengths, fc.nat(3), fc.nat(100_000), async (own, other, forkIndex, forkNumber) => {
+    fc.property(lengths, lengths, fc.nat(3), fc.nat(100_000), async (own, other, forkIndex, forkNumber) => {
       const rangesOf = (counts: readonly number[]) =>
         counts.map((count, index) => ({ ...end(index + 1, count), firstLsn: makeLsn(index + 1, 1) }));
       const lastEqualLsn = makeLsn(forkIndex + 1, forkNumber);

@@ -56,7 +56,7 @@ export class CopyLog {
    * again. Problem('LogDamaged' | 'LogCutImpossible') if no part of the log is usable.
    */
   async openUpToDamage(): Promise<void> {
-    for (let endLsn = Number.POSITIVE_INFINITY; ; ) {
+    for (let endLsn = Number.POSITIVE_INFINITY; ;) {
       try {
         return await this.#open();
       } catch (error) {

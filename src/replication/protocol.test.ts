@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isProblem } from '../base/problem.ts';
 import {
   decodeSourceFrame,
@@ -36,8 +36,8 @@ test('replication protocol: every frame: comes out as it went in', () => {
   for (const frame of targetFrames) assert.deepEqual(decodeTargetFrame(encodeTargetFrame(frame)), frame);
 });
 
-test('replication protocol: hostile frames: a Problem, never a crash', () => {
-  fc.assert(
+test('replication protocol: hostile frames: a Problem, never a crash', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
       for (const decode of [decodeSourceFrame, decodeTargetFrame]) {
         try {
@@ -50,7 +50,7 @@ test('replication protocol: hostile frames: a Problem, never a crash', () => {
   );
 });
 
-test('replication protocol: hostile hellos: a Problem, never a crash', () => {
+test('replication protocol: hostile hellos: a Problem, never a crash', async () => {
   const hello = {
     service: 'replication',
     storageGroup: 'g',
@@ -62,7 +62,7 @@ test('replication protocol: hostile hellos: a Problem, never a crash', () => {
     formats: { lowest: 1, highest: 2 },
   };
   assert.deepEqual(parseReplicationHello(hello), hello);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...Object.keys(hello)), fc.anything(), (field, value) => {
       try {
         parseReplicationHello({ ...hello, [field]: value });

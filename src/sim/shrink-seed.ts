@@ -13,7 +13,7 @@ const MAX_RUNS = 60;
 export async function shrinkSeed(failed: SeedResult, options: { bug?: PlantedBug } = {}): Promise<SeedResult> {
   let best = failed;
   let runs = 0;
-  for (let chunks = 2; best.faultNumbers.length > 0 && runs < MAX_RUNS; ) {
+  for (let chunks = 2; best.faultNumbers.length > 0 && runs < MAX_RUNS;) {
     const size = Math.ceil(best.faultNumbers.length / chunks);
     let isShorter = false;
     for (let from = 0; from < best.faultNumbers.length && runs < MAX_RUNS; from += size) {

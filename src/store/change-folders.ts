@@ -69,7 +69,7 @@ export async function removeFolder(
   plan: (state: PlanContext) => FactOf<'FoldersDeleted'>,
   once?: IdempotencyKey,
 ): Promise<void> {
-  for (let isGone = false; !isGone; ) {
+  for (let isGone = false; !isGone;) {
     isGone = await port.change((state) => {
       refuseDone(state, once);
       const deletion = plan(state);

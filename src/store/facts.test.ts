@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isProblem } from '../base/problem.ts';
 import { decodeFact, encodeFact, type Fact } from './facts.ts';
 import { arbitraries, head, target } from './testing/fact-arbitraries.ts';
@@ -20,8 +20,8 @@ const anyFact: fc.Arbitrary<Fact> = fc.oneof(
 );
 
 for (const [name, arbitrary] of Object.entries({ ...arbitraries, deliveredWithHeads, appendedByCommand, hidden })) {
-  test(`facts: ${name}: reads what it wrote`, () => {
-    fc.assert(
+  test(`facts: ${name}: reads what it wrote`, async () => {
+    await fc.assert(
       fc.property(arbitrary as fc.Arbitrary<Fact>, (fact) => {
         const { kind, payload } = encodeFact(fact);
         // JSON, for fast-check's records have no prototype.
@@ -32,12 +32,12 @@ for (const [name, arbitrary] of Object.entries({ ...arbitraries, deliveredWithHe
   });
 }
 
-test('facts: numbers of kinds: never change', () => {
-  const numbers = Object.entries(arbitraries).map(([name, arbitrary]) => {
-    const [fact] = fc.sample(arbitrary as fc.Arbitrary<Fact>, { numRuns: 1, seed: 1 });
+test('facts: numbers of kinds: never change', async () => {
+  const numbers = Object.entries(arbitraries).map(async ([name, arbitrary]) => {
+    const [fact] = await fc.sample(arbitrary as fc.Arbitrary<Fact>, { numRuns: 1, seed: 1 });
     return [name, fact && encodeFact(fact).kind];
   });
-  assert.deepEqual(numbers, [
+  assert.deepEqual(await Promise.all(numbers), [
     ['EpochStarted', 1],
     ['MailboxCreated', 2],
     ['CredentialSet', 3],
@@ -120,9 +120,11 @@ test('facts: numbers of kinds: never change', () => {
   ]);
 });
 
-test('facts: a delivery with fields before the message: has a number of its own', () => {
-  for (const fact of fc.sample(appendedByCommand, { numRuns: 10, seed: 1 })) assert.equal(encodeFact(fact).kind, 81);
-  for (const fact of fc.sample(deliveredWithHeads, { numRuns: 10, seed: 1 })) assert.equal(encodeFact(fact).kind, 22);
+test('facts: a delivery with fields before the message: has a number of its own', async () => {
+  for (const fact of await fc.sample(appendedByCommand, { numRuns: 10, seed: 1 }))
+    assert.equal(encodeFact(fact).kind, 81);
+  for (const fact of await fc.sample(deliveredWithHeads, { numRuns: 10, seed: 1 }))
+    assert.equal(encodeFact(fact).kind, 22);
 });
 
 test('facts: the bytes of a record: stay what logs on disk hold', () => {
@@ -150,8 +152,8 @@ test('facts: an unknown kind: is refused loudly', () => {
   );
 });
 
-test('facts: damaged payloads: end in a Problem, whatever was cut or changed', () => {
-  fc.assert(
+test('facts: damaged payloads: end in a Problem, whatever was cut or changed', async () => {
+  await fc.assert(
     fc.property(anyFact, fc.nat(), fc.nat({ max: 255 }), fc.nat(), (fact, where, byte, cut) => {
       const { kind, payload } = encodeFact(fact);
       const damaged = Buffer.from(payload.subarray(0, payload.length - (cut % (payload.length + 1))));
@@ -162,10 +164,10 @@ test('facts: damaged payloads: end in a Problem, whatever was cut or changed', (
   );
 });
 
-const KINDS = fc.sample(anyFact, { numRuns: 500, seed: 1 }).map((fact) => encodeFact(fact).kind);
+const KINDS = (await fc.sample(anyFact, { numRuns: 500, seed: 1 })).map((fact) => encodeFact(fact).kind);
 
-test('facts: random bytes of every kind: end in a fact or a Problem', () => {
-  fc.assert(
+test('facts: random bytes of every kind: end in a fact or a Problem', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...KINDS), fc.uint8Array({ maxLength: 60 }), (kind, payload) =>
       expectFactOrMalformed(kind, payload),
     ),

@@ -231,7 +231,7 @@ export class MailboxMove {
     wanted: Place & { sinceModseq: number; newFrom: number },
     onProgress: (throughUid: number) => void,
   ): Promise<void> {
-    for (let afterUid = 0; afterUid < MAX_UID; ) {
+    for (let afterUid = 0; afterUid < MAX_UID;) {
       const page = await this.#askSource(moveMethods.giveMessages, { ...wanted, afterUid });
       const { throughUid } = await this.#askTarget(moveMethods.takeMessages, page);
       onProgress(throughUid);
@@ -242,7 +242,7 @@ export class MailboxMove {
   async #bringItems(place: Place): Promise<void> {
     const outline = await this.#askSource(moveMethods.giveOutline, place);
     const response = await this.#askTarget(moveMethods.takeOutline, outline);
-    for (let { missing } = response; missing.length > 0; ) {
+    for (let { missing } = response; missing.length > 0;) {
       const request = { ...place, uids: missing.slice(0, ITEMS_AT_ONCE) };
       const items = await this.#askSource(moveMethods.giveItems, request);
       const { throughUid } = await this.#askTarget(moveMethods.takeItems, items);

@@ -62,7 +62,7 @@ export function hasSharing(seed: number): boolean {
 /** Removes steps for as long as the same rule is broken. */
 export async function shrink(failure: Failure, plant?: Plant): Promise<Failure> {
   let shortest = failure;
-  for (let length = Number.POSITIVE_INFINITY; shortest.steps.length < length; ) {
+  for (let length = Number.POSITIVE_INFINITY; shortest.steps.length < length;) {
     length = shortest.steps.length;
     for (let index = length - 1; index >= 0; index--) {
       const steps = shortest.steps.toSpliced(index, 1);
@@ -147,7 +147,7 @@ function policyPlan(dice: Dice): Plan {
 
 function* drawSteps(dice: Dice, model: Model, { urn, opening: first }: Plan): Iterable<Step> {
   const opening = [...first];
-  for (let count = 0; count < STEPS; ) {
+  for (let count = 0; count < STEPS;) {
     const operation: Operation = opening.shift() ?? dice.oneOf(urn);
     const step = operation.draw(dice, model);
     if (step === undefined) continue;

@@ -4,7 +4,6 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { CAN_SEND_SYN } from '../../src/platform/network/floating-addresses/send-syn.ts';
 import { NetworkLab, skipWithoutLab } from '../support/network-lab.ts';
 import { waitFor, waitForEqual } from '../support/wait.ts';
 import type { Methods } from './half-open-program.ts';
@@ -28,7 +27,7 @@ function startOn(t: TestContext, lab: NetworkLab, machine: string) {
 }
 
 test('machines: half-open connections over IPv4 and IPv6: a user without privileges resets each once, and spares its successor on the same port', {
-  skip: skipWithoutLab() || (!CAN_SEND_SYN && 'this Node has no BoundSocket'),
+  skip: skipWithoutLab(),
 }, async (t) => {
   const lab = new NetworkLab(['public']);
   t.after(() => lab.remove());

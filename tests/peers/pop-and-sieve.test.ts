@@ -64,7 +64,7 @@ async function popClient(number: number, address = demo.description.address) {
 /** Asks, and returns the first line of the answer. */
 async function sieveClient(number: number): Promise<(line: string) => Promise<string>> {
   const socket = await LineSocket.open(demo.description.address, demo.description.ports.sieve, HANG_LIMIT_MS);
-  for (let line = ''; !line.startsWith('OK'); ) line = await socket.readLine();
+  for (let line = ''; !line.startsWith('OK');) line = await socket.readLine();
   const ask = (line: string): Promise<string> => {
     socket.write(`${line}\r\n`);
     return socket.readLine();

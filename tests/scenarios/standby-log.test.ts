@@ -18,7 +18,7 @@ function late(replayLagMs: number, truncationLagMs = 0) {
 
 async function fillLog(stage: Stage, files: number): Promise<void> {
   const generation = (): number => stage.active.view?.generation ?? 0;
-  for (const wanted = generation() + files; generation() < wanted; ) await stage.deliver();
+  for (const wanted = generation() + files; generation() < wanted;) await stage.deliver();
 }
 
 function closedFiles({ disk }: SimulatedHost): readonly string[] {

@@ -5,15 +5,7 @@ import { join } from 'node:path';
 import { compileC } from './compile-c.ts';
 
 export type FaultAction =
-  | 'kill-before'
-  | 'kill-after'
-  | 'kill-half'
-  | 'short'
-  | 'EIO'
-  | 'ENOSPC'
-  | 'EROFS'
-  | 'EMFILE'
-  | 'EINVAL';
+  'kill-before' | 'kill-after' | 'kill-half' | 'short' | 'EIO' | 'ENOSPC' | 'EROFS' | 'EMFILE' | 'EINVAL';
 
 export interface FaultyDisk {
   /** Of its own; the caller removes it. */

@@ -30,7 +30,7 @@ export async function waitFor<T>(
 
 /** For work whose duration depends on its amount and on the machine: only a lack of progress counts as a hang. */
 export async function waitForProgress(what: string, remaining: () => number): Promise<void> {
-  for (let least = Number.POSITIVE_INFINITY; least > 0; ) {
+  for (let least = Number.POSITIVE_INFINITY; least > 0;) {
     const before = least;
     least = await waitFor(`${what} (${before} remaining)`, async () => {
       const now = remaining();

@@ -1,7 +1,7 @@
 /** The judge is judged: a check that finds nothing must be known to find what was planted. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   History,
   idHeader,
@@ -100,12 +100,12 @@ test('history check: what nobody sent: is found', () => {
   assert.equal(checkHistory(historyOf(), [there('a')]).foreign.length, 1);
 });
 
-test('history check: any plan with one fault planted: exactly that fault is found', () => {
+test('history check: any plan with one fault planted: exactly that fault is found', async () => {
   const outcomes = fc.array(fc.constantFrom<Outcome>('acknowledged', 'refused', 'unknown'), {
     minLength: 1,
     maxLength: 40,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(outcomes, fc.nat(), fc.constantFrom('loss', 'duplicate', 'alter', 'refused'), (plan, pick, fault) => {
       const history = historyOf(...plan.map((outcome, index) => entry(`m${index}`, outcome)));
       const present = plan.flatMap((outcome, index) => (outcome === 'acknowledged' ? [there(`m${index}`)] : []));

@@ -75,7 +75,7 @@ globalThis.calls = {
 
   subjects(path) {
     folderAt(path).updateFolder(null);
-    return [...folderAt(path).messages].map(({ subject }) => subject).sort();
+    return [...folderAt(path).messages].map(({ subject }) => String(subject)).sort();
   },
 
   read(path, subject) {

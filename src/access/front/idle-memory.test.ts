@@ -20,7 +20,7 @@ function nextSlab(): WeakRef<ArrayBufferLike> {
 
 async function exchange(socket: Socket, command: string, end: RegExp): Promise<void> {
   socket.write(command);
-  for (let heard = ''; !end.test(heard); ) heard += String((await once(socket, 'data'))[0]);
+  for (let heard = ''; !end.test(heard);) heard += String((await once(socket, 'data'))[0]);
 }
 
 test('idle memory: IMAP sessions over TLS: neither the front end nor the copy pins a slab for each', async (t) => {

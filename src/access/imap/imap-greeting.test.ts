@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { GreetingEffect, GreetingOptions } from '../front/protocol.ts';
 import { ImapGreeting } from './imap-greeting.ts';
 
@@ -114,7 +114,7 @@ test('greeting: a browser: is cut off without an echo', () => {
   assert.equal(say(tls, 'POST /x HTTP/1.1\r\nHost: evil\r\n\r\na LOGIN u p\r\n'), '<close>');
 });
 
-test('greeting: hostile bytes cut anywhere: no exception, the same words', () => {
+test('greeting: hostile bytes cut anywhere: no exception, the same words', async () => {
   const word = fc.constantFrom(
     'a ',
     'LOGIN',
@@ -129,7 +129,7 @@ test('greeting: hostile bytes cut anywhere: no exception, the same words', () =>
     'ID',
     ' NIL',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { maxLength: 30 }), fc.nat(50), (words, place) => {
       const bytes = Buffer.from(words.join(''));
       const session = new ImapGreeting(tls);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { UidSet } from '../../mail/uid-set.ts';
@@ -402,7 +402,7 @@ test('session: any grammar at all: every tagged line is answered once, nothing e
   const command = fc.tuple(verb, fc.array(word, { maxLength: 6 })).map(([name, rest]) => [name, ...rest].join(' '));
   const limits = { ...sessionLimits, badCommands: 1_000 };
   await fc.assert(
-    fc.asyncProperty(fc.array(command, { maxLength: 5 }), async (commands) => {
+    fc.property(fc.array(command, { maxLength: 5 }), async (commands) => {
       const client = new Client(world, { limits, logger: failingLogger });
       const said = await client.say('s SELECT INBOX', ...commands.map((text, index) => `t${index} ${text}`), 'z NOOP');
       assert.match(said, /\nz OK NOOP completed\n$/);
@@ -425,7 +425,7 @@ const failingLogger = {
 test('session: numbers as the client counts them: match the store through any history of two sessions', async () => {
   const step = fc.tuple(fc.nat(1), fc.constantFrom('add', 'delete', 'expunge', 'noop', 'fetch'), fc.nat(9));
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
       const world = await makeWorld();
       const watchers = [new Watcher(world), new Watcher(world)];
       for (const watcher of watchers) await watcher.say('a SELECT INBOX');

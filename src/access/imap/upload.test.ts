@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import { Problem } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
@@ -48,7 +48,7 @@ function diskOf(world: ImapWorld, roomBytes = Number.POSITIVE_INFINITY) {
 test('upload: short and long messages of one command, cut anywhere: each is stored as it came', async () => {
   const size = fc.oneof(fc.integer({ min: 1, max: 3 * LONG }), fc.constantFrom(1, LONG - 1, LONG, 2 * (LONG - 1)));
   const chunk = fc.integer({ min: 1_000, max: 2 * LONG });
-  const story = fc.asyncProperty(fc.array(size, { minLength: 1, maxLength: 4 }), chunk, async (sizes, chunkBytes) => {
+  const story = fc.property(fc.array(size, { minLength: 1, maxLength: 4 }), chunk, async (sizes, chunkBytes) => {
     const world = await makeWorld();
     const { disk, uploads } = diskOf(world);
     const client = new Client(world, { uploads });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { SieveCommandLimits } from '../limits.ts';
 import { cutAt } from '../testing/dialogue-client.ts';
 import { type SieveCommand, SieveCommandReader } from './command-reader.ts';
@@ -51,7 +51,7 @@ test('managesieve reader: a literal, a line or a chain of literals without end: 
     assert.deepEqual(shown(endless), ['outOfStep']);
 });
 
-test('managesieve reader: any strings as we print them, cut anywhere: read back the same', () => {
+test('managesieve reader: any strings as we print them, cut anywhere: read back the same', async () => {
   const roomy = { textBytes: 8_192, literalSumBytes: 8_192, swallowBytes: 8_192, arguments: 2 };
   const unit = fc.constantFrom('"', '\\', '\r\n', '\0', ' ', 'ü', '😀', '{1+}', 'a'.repeat(500));
   const lines = fc.array(fc.array(fc.oneof(fc.string({ unit, maxLength: 6 }), fc.nat()), { maxLength: 2 }));
@@ -66,10 +66,10 @@ test('managesieve reader: any strings as we print them, cut anywhere: read back 
       expected.map((given) => ({ name: 'X', arguments: given })),
     );
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
-test('managesieve reader: fuzzed bytes, cut anywhere: the same as whole, and within its bounds', () => {
+test('managesieve reader: fuzzed bytes, cut anywhere: the same as whole, and within its bounds', async () => {
   const words = ['NOOP', ' ', ' ', '"', '"', '\\', '\r\n', '\r\n', '\n', '{', '}', '+', '3', '{3+}\r\n', '{120}\r\n'];
   const word = fc.constantFrom(...words, 'a'.repeat(60)).map((each) => Buffer.from(each));
   const parts = fc.array(fc.oneof({ weight: 8, arbitrary: word }, fc.uint8Array({ maxLength: 4 })), {
@@ -87,5 +87,5 @@ test('managesieve reader: fuzzed bytes, cut anywhere: the same as whole, and wit
       assert.ok(command.arguments.length <= limits.arguments && bytes <= limits.textBytes + limits.literalSumBytes);
     }
   });
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });

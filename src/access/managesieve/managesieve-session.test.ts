@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sampled } from '../../base/testing/sample.ts';
 import { sieveLimits } from '../../mail/sieve/limits.ts';
 import { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
@@ -128,7 +128,7 @@ test('managesieve: fuzzed commands, cut anywhere: one answer each, the same as w
   const known = fc.constantFrom('"a"', '"keep;"', '"keep;"', '""', '7', 'atom', literal('if {'));
   const argument = fc.oneof({ weight: 4, arbitrary: known }, fc.string({ unit: 'binary' }).map(literal));
   const line = fc.tuple(name, fc.array(argument, { maxLength: 2 })).map(([first, rest]) => [first, ...rest].join(' '));
-  const visits = fc.asyncProperty(fc.array(line, { maxLength: 12 }), fc.array(fc.nat()), async (lines, places) => {
+  const visits = fc.property(fc.array(line, { maxLength: 12 }), fc.array(fc.nat()), async (lines, places) => {
     const [whole, cut] = [await one.login(), await other.login()];
     for (const piece of cutAt(Buffer.from(lines.map((each) => `${each}\r\n`).join('')), places)) await cut.feed(piece);
     const heard = await whole.say(...lines);

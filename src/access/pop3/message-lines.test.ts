@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { cutAt } from '../testing/dialogue-client.ts';
 import { MessageLines } from './message-lines.ts';
 
@@ -13,7 +13,7 @@ function expected(text: string, bodyLines: number): string {
   return `${stuffed.join('')}.\r\n`;
 }
 
-test('pop3 message lines: any message, cut anywhere: dots are doubled, TOP stops, and only the end is one dot', () => {
+test('pop3 message lines: any message, cut anywhere: dots are doubled, TOP stops, and only the end is one dot', async () => {
   const message = fc.array(fc.constantFrom('\r\n', '\r\n', '.', '.', 'a', '\xe4', '\n'), { maxLength: 40 });
   const count = fc.constantFrom(0, 1, 3, Infinity);
   const property = fc.property(message, count, fc.array(fc.nat()), (parts, bodyLines, places) => {
@@ -23,5 +23,5 @@ test('pop3 message lines: any message, cut anywhere: dots are doubled, TOP stops
     assert.equal(response, expected(parts.join(''), bodyLines));
     assert.equal(`\n${response}`.indexOf('\n.\r\n'), response.length - 3);
   });
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });

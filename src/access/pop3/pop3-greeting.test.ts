@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { GreetingOptions } from '../front/protocol.ts';
 import { pop3Limits } from '../limits.ts';
 import { cutAt, told } from '../testing/dialogue-client.ts';
@@ -65,7 +65,7 @@ test('pop3 greeting: a browser, a load balancer, a line without end: cut off', (
   assert.match(told(greeted().greeting.feed(Buffer.alloc(pop3Limits.lineBytes + 1, 'a'))), /too long\n<close>$/);
 });
 
-test('pop3 greeting: fuzzed bytes, cut anywhere: the same answers as whole, and none echoes them', () => {
+test('pop3 greeting: fuzzed bytes, cut anywhere: the same answers as whole, and none echoes them', async () => {
   const words = ['USER ', 'PASS ', 'AUTH ', 'PLAIN', 'CAPA', 'QUIT', '\r\n', '\r\n', '\n', ' ', '*', '=', 'AGoAeA=='];
   const part = fc.oneof(
     { weight: 6, arbitrary: fc.constantFrom(...words).map((word) => Buffer.from(word)) },
@@ -78,5 +78,5 @@ test('pop3 greeting: fuzzed bytes, cut anywhere: the same answers as whole, and 
     assert.equal(told(cutAt(bytes, places).flatMap((piece) => greeting.feed(piece))), told(effects));
     assert.match(told(effects.filter(({ type }) => type === 'send')), /^[ -~\n]*$/);
   });
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { present } from '../../base/assert.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
@@ -191,7 +191,7 @@ test('pop3: fuzzed commands, cut anywhere, with a takeover: the same answers as 
     fc.string({ unit: 'binary', maxLength: 4 }),
   );
   const line = fc.tuple(word, fc.array(argument, { maxLength: 2 })).map(([name, rest]) => [name, ...rest].join(' '));
-  const visits = fc.asyncProperty(fc.array(line, { maxLength: 12 }), fc.array(fc.nat()), async (lines, places) => {
+  const visits = fc.property(fc.array(line, { maxLength: 12 }), fc.array(fc.nat()), async (lines, places) => {
     const [whole, cut] = [await login(), await login()];
     let heard = '';
     for (const piece of cutAt(Buffer.from(lines.map((each) => `${each}\r\n`).join('')), places)) {

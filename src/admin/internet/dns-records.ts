@@ -8,16 +8,7 @@ import type { RecordType } from './internet-probes.ts';
 import { mtaStsId } from './public-services.ts';
 
 export type Purpose =
-  | 'Server'
-  | 'MX'
-  | 'SPF'
-  | 'DKIM'
-  | 'DMARC'
-  | 'MTA-STS'
-  | 'TLS-RPT'
-  | 'Clients'
-  | 'Sending host'
-  | 'Reverse DNS';
+  'Server' | 'MX' | 'SPF' | 'DKIM' | 'DMARC' | 'MTA-STS' | 'TLS-RPT' | 'Clients' | 'Sending host' | 'Reverse DNS';
 
 export interface DnsRecord {
   readonly purpose: Purpose;

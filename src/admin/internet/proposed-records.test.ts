@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { defaultInternetSettings } from '../../settings/internet-settings.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
@@ -56,7 +56,7 @@ test('proposed records: a published SPF record is extended in front, and several
     assert.equal(extendedSpf(published, OWN), expected);
 });
 
-test('proposed records: any SPF record keeps its terms, and extending it again changes nothing', () => {
+test('proposed records: any SPF record keeps its terms, and extending it again changes nothing', async () => {
   const term = fc.oneof(fc.string(), fc.constantFrom('mx', '-all', 'ip4:192.0.2.0/24', '-ip4:192.0.2.11', 'ip6:'));
   const property = fc.property(fc.array(term), (terms) => {
     const published = ['v=spf1', ...terms].join(' ');
@@ -64,7 +64,7 @@ test('proposed records: any SPF record keeps its terms, and extending it again c
     assert.ok(isSpf(extended) && termsOf(extended).join(' ').endsWith(termsOf(published).join(' ')));
     assert.equal(extendedSpf([extended], OWN), extended);
   });
-  fc.assert(property, { seed: Number(process.env['HOLDFAST_SEED'] ?? 1) });
+  await fc.assert(property, { seed: Number(process.env['HOLDFAST_SEED'] ?? 1) });
 });
 
 test('proposed records: another server has the mail: nothing that is proposed harms it', async () => {

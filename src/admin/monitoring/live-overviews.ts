@@ -69,7 +69,7 @@ export class LiveOverviews {
     const { clock } = this.#options;
     const endMs = clock.monotonicMs() + limitMs;
     const leftMs = (): number => Math.min(endMs, this.#dueMs) - clock.monotonicMs();
-    for (const shown = this.#latest; shown === this.#latest && leftMs() > 0; ) await this.#untilWoken(leftMs());
+    for (const shown = this.#latest; shown === this.#latest && leftMs() > 0;) await this.#untilWoken(leftMs());
   }
 
   get #dueMs(): number {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isProblem } from '../../base/problem.ts';
 import { registry } from '../registry.ts';
 import { parseArguments } from './arguments.ts';
@@ -123,12 +123,12 @@ test('arguments: a missing value, a parameter too many, given twice, unknown, no
   assert.throws(() => parse('Get-Mailbox', ...Array.from({ length: 201 }, () => 'x')), /more than 200 words/);
 });
 
-test('arguments: any words: parsed or refused with a Problem, and no name reaches an object prototype', () => {
+test('arguments: any words: parsed or refused with a Problem, and no name reaches an object prototype', async () => {
   const word = fc.oneof(
     fc.string(),
     fc.constantFrom('-Identity', '-__proto__', '-constructor', '-Force', '-F', '--', '-', ':'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...registry.commands), fc.array(word, { maxLength: 8 }), (command, words) => {
       try {
         const { parameters } = parseArguments(command, words);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DAY_MS } from '../../base/units.ts';
 import { parseDuration, parseSize, parseTime, printDuration, printSize } from './quantities.ts';
 
@@ -14,8 +14,8 @@ test('quantities: sizes: as people and other programs write them', () => {
   }
 });
 
-test('quantities: sizes: what we print can be typed back', () => {
-  fc.assert(
+test('quantities: sizes: what we print can be typed back', async () => {
+  await fc.assert(
     fc.property(fc.maxSafeNat(), (sizeBytes) => {
       const [shown, bytes] = [printSize(sizeBytes) ?? '', sizeBytes];
       if (sizeBytes < 10 ** 12) assert.equal(parseSize(shown), bytes, shown);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isProblem } from '../../base/problem.ts';
 import { parseEntry } from '../../mail/policy/sender-lists.ts';
 import { readPastedEntries } from './pasted-entries.ts';
@@ -37,7 +37,7 @@ test('pasted entries: a typo or an unclear table: nothing is read, and the place
 test('pasted entries: any text: canonical entries or a refusal', async () => {
   const unit = fc.constantFrom('a@x.test', 'Y.test', '::1', ...',;\t\n "<>#@*.-|'.split(''));
   await fc.assert(
-    fc.asyncProperty(fc.string({ unit }), async (text) => {
+    fc.property(fc.string({ unit }), async (text) => {
       try {
         return (await readPastedEntries(text)).entries.every((entry) => parseEntry(entry) === entry);
       } catch (error) {

@@ -18,14 +18,7 @@ import type { StorageGroup } from '../objects.ts';
  * - `Stopped`: a log is needed, but it neither counts nor is being filled.
  */
 export type WitnessLogState =
-  | 'Off'
-  | 'NotApplicable'
-  | 'NoKeeper'
-  | 'Ready'
-  | 'Filling'
-  | 'Counting'
-  | 'Stopped'
-  | 'Unusable';
+  'Off' | 'NotApplicable' | 'NoKeeper' | 'Ready' | 'Filling' | 'Counting' | 'Stopped' | 'Unusable';
 
 export interface KeeperStatus {
   readonly host: string;

@@ -28,7 +28,7 @@ export async function firstMailboxes(
 ): Promise<FirstMailboxes> {
   // A mailbox that is renamed between two pages may be listed twice.
   const byGuid = new Map<string, Listed[number]>();
-  for (let after = ''; ; ) {
+  for (let after = ''; ;) {
     const request = { after, limit: Math.min(limit - byGuid.size, limits.mailboxesAPage), isBrief };
     const { mailboxes, next, total } = await context.askActiveCopy(group.name, recipientMethods.mailboxPage, request);
     for (const mailbox of mailboxes) byGuid.set(mailbox.guid, mailbox);

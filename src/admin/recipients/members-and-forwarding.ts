@@ -192,7 +192,7 @@ async function refuseLoop(
   starts: readonly string[],
 ): Promise<void> {
   const seen = new Set(starts);
-  for (let open = [...seen]; open.length > 0; ) {
+  for (let open = [...seen]; open.length > 0;) {
     const next: string[] = [];
     for (const some of inRequests(open)) {
       const { answers, silent } = await askEach(groups, ({ name }) =>

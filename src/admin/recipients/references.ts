@@ -95,7 +95,7 @@ export async function withCurrentCounts(
 
 export async function referenceOwners(context: AdminContext, { name }: StorageGroup): Promise<ReferenceOwner[]> {
   const pages: (readonly ReferenceOwner[])[] = [];
-  for (let after: number | null = 0; after !== null; ) {
+  for (let after: number | null = 0; after !== null;) {
     const page: ResponseOf<typeof referenceMethods.page> = await context.askActiveCopy(name, referenceMethods.page, {
       after,
     });

@@ -106,7 +106,7 @@ export class MailboxSearch {
 
   async #list(storageGroup: string): Promise<void> {
     await this.#beginPurge(storageGroup);
-    for (let afterId: number | null = 0; afterId !== null; ) {
+    for (let afterId: number | null = 0; afterId !== null;) {
       const page: ResponseOf<typeof searchMethods.list> = await this.#ask(storageGroup, searchMethods.list, {
         afterId,
       });
@@ -122,7 +122,7 @@ export class MailboxSearch {
   async #search(storageGroup: string, all: readonly string[]): Promise<void> {
     if (this.#named !== undefined) for (const guid of all) await this.#beginPurge(storageGroup, guid);
     let cursor: Cursor = null;
-    for (let done = 0; done < all.length; ) {
+    for (let done = 0; done < all.length;) {
       const guids = all.slice(done, done + searchLimits.pageMailboxes);
       const page: ResponseOf<typeof searchMethods.find> = await this.#ask(storageGroup, searchMethods.find, {
         guids,
@@ -164,7 +164,7 @@ export class MailboxSearch {
   }
 
   async *#pieces(storageGroup: string, guid: string, { folderId, uid, sizeBytes }: Match): AsyncGenerator<Buffer> {
-    for (let start = 0; start < sizeBytes; ) {
+    for (let start = 0; start < sizeBytes;) {
       const piece = await this.#ask(storageGroup, searchMethods.read, { guid, folderId, uid, start });
       start += piece.length;
       yield piece;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { MemoryNetwork } from '../testing/memory-network.ts';
 import { DAY_MS } from '../units.ts';
@@ -10,9 +10,9 @@ import { scaledMs, unscaledMs } from './timeout-scale.ts';
 
 const scaledBy = (scale: number) => ({ timeoutScale: () => scale });
 
-test('timeout scale: any scale: the order of limits stays, the inverse holds, and a timer does not overflow', () => {
+test('timeout scale: any scale: the order of limits stays, the inverse holds, and a timer does not overflow', async () => {
   const limit = fc.integer({ min: 0, max: 24 * DAY_MS });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.double({ min: 1, max: 32, noNaN: true }), limit, limit, (scale, one, other) => {
       const clock = scaledBy(scale);
       assert.equal(scaledMs({}, one), one);

@@ -25,7 +25,7 @@ export function hasText({ cells }: CsvRow): boolean {
 /** Includes blank rows, so that a caller can pause between any two. Problem('ListInvalid') */
 export function* eachCsvRow(text: string, delimiter: string, maxRowCharacters = text.length): Generator<CsvRow> {
   let line = 1;
-  for (let position = 0; position < text.length; ) {
+  for (let position = 0; position < text.length;) {
     const { cells, end } = readRow(text.slice(position, position + maxRowCharacters + 1), delimiter, line);
     if (end > maxRowCharacters + 1) throw new Problem('ListInvalid', `Cannot read the list: line ${line} is too long.`);
     yield { line, cells };
@@ -37,7 +37,7 @@ export function* eachCsvRow(text: string, delimiter: string, maxRowCharacters = 
 /** `end` in the result is the position after the row's line break. */
 function readRow(text: string, delimiter: string, line: number): { cells: string[]; end: number } {
   const cells: string[] = [];
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const { value, end } = readCell(text, position, delimiter, line);
     cells.push(value);
     if (text[end] !== delimiter) return { cells, end: end + (text.startsWith('\r\n', end) ? 2 : 1) };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../async/turns.ts';
 import { parseJsonInSteps } from './long-json.ts';
 
@@ -26,7 +26,7 @@ function assertLikeNative(text: string, run: number): void {
 const TOKENS = ['[', ']', '{', '}', ',', ':', ' ', '"', '\\', '1', '.5', '"a"', '[1,2]', '"a":[1,2],'];
 const runs = fc.nat(20);
 
-test('long JSON: any value, whole or with a token added, replaced or removed: the outcome is that of JSON.parse', () => {
+test('long JSON: any value, whole or with a token added, replaced or removed: the outcome is that of JSON.parse', async () => {
   const edit = fc.tuple(fc.nat(), fc.nat(1), fc.constantFrom('', ...TOKENS));
   const property = fc.property(fc.jsonValue(), fc.nat(1), edit, runs, (value, indent, [place, removed, added], run) => {
     const text = JSON.stringify([value, { value, other: [value, 0] }], null, indent);
@@ -34,7 +34,7 @@ test('long JSON: any value, whole or with a token added, replaced or removed: th
     assertLikeNative(text, run);
     assertLikeNative(text.slice(0, at) + added + text.slice(at + removed), run);
   });
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });
 
 test('long JSON: repeated and special keys, stray commas and brackets: the outcome is that of JSON.parse', () => {

@@ -1,6 +1,6 @@
 import { deepEqual } from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   isPrivateRange,
   isSameSubnet,
@@ -41,7 +41,7 @@ test('IP addresses: each spelling: is read alike as written, as that of a peer, 
   for (const text of wrong) deepEqual([read(text), plainAddress(text)], [[NO, NO, NO], text]);
 });
 
-test('IP addresses: any IPv6 address: is printed as URLs print it, which is the form that is stored', () => {
+test('IP addresses: any IPv6 address: is printed as URLs print it, which is the form that is stored', async () => {
   const sparse = fc.array(fc.constantFrom('0', '0', '10', 'ffff'), { minLength: 8, maxLength: 8 });
   const property = fc.property(
     fc.oneof(
@@ -53,7 +53,7 @@ test('IP addresses: any IPv6 address: is printed as URLs print it, which is the 
       deepEqual(`[${ip && printIpAddress(ip)}]`, new URL(`http://[${text}]`).hostname);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 2_000 });
+  await fc.assert(property, { seed: 1, numRuns: 2_000 });
 });
 
 test('IP addresses: reverse names: have every byte or digit, the last one first', () => {

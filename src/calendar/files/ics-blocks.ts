@@ -19,9 +19,7 @@ export interface Block {
 }
 
 export type BlockEvent =
-  | { kind: 'block'; block: Block }
-  | { kind: 'header'; line: string; calendar: number }
-  | { kind: 'progress' };
+  { kind: 'block'; block: Block } | { kind: 'header'; line: string; calendar: number } | { kind: 'progress' };
 
 /** These never nest, so each begins a new block even if the previous one lacks its END. */
 const TOP_LEVEL = new Set(['vevent', 'vtodo', 'vjournal', 'vtimezone', 'vfreebusy', 'vcalendar']);

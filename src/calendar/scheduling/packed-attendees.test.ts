@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { messageOf } from '../../base/problem.ts';
 import { type CalendarObject, parseCalendarObject } from '../calendar-object.ts';
 import { type Jcal, jcalOf } from '../jcal.ts';
@@ -57,7 +57,7 @@ function observed(parse: () => CalendarObject, address: string): unknown {
   return [before, view(), parts.map((part) => outlineOf(part, address, [])), parts.map(attendeesOf), parts];
 }
 
-test('packed attendees: any lists, also invalid or above a limit: the same as parsing each line', (t) => {
+test('packed attendees: any lists, also invalid or above a limit: the same as parsing each line', async (t) => {
   for (const [name, limit] of Object.entries({ attendees: 6, lines: 30, separators: 30 }))
     t.mock.property(calendarLimits as Record<string, number>, name, limit);
   const check = (first: string[], more: string[], address: string, allowMethod: boolean): void => {
@@ -67,7 +67,7 @@ test('packed attendees: any lists, also invalid or above a limit: the same as pa
       observed(() => parseCalendarObject(text, { allowMethod }), address),
     );
   };
-  fc.assert(
+  await fc.assert(
     fc.property(
       list,
       list.map((lines) => lines.slice(0, 2)),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../../base/async/turns.ts';
 import { sampled } from '../../base/testing/sample.ts';
 import { decodeEncodedWords } from '../../mail/message/encoding/encoded-word.ts';
@@ -74,7 +74,7 @@ test('organiser: changes: only those that matter are sent, and only a reschedule
   }
 });
 
-test('attendee: the messages of several changes in any order, some twice: she ends with the last version', () => {
+test('attendee: the messages of several changes in any order, some twice: she ends with the last version', async () => {
   const version = fc.record({
     location: fc.constantFrom('A', 'B'),
     length: fc.constantFrom('PT1H', 'PT2H'),
@@ -83,7 +83,7 @@ test('attendee: the messages of several changes in any order, some twice: she en
   });
   const property = fc.property(
     fc.array(version, { minLength: 1, maxLength: 4 }),
-    fc.infiniteStream(fc.nat()),
+    fc.iterator(fc.nat()),
     (versions, random) => {
       const sent: { text: string; rank: number }[] = [];
       let organiser: Meeting | undefined;
@@ -99,7 +99,7 @@ test('attendee: the messages of several changes in any order, some twice: she en
         for (const { method, parts } of change(organiser, after).filter(({ recipients }) => recipients.includes(BO))) {
           for (const part of parts) setProperty(part, utcProperty('dtstamp', 1_000 * (sent.length + 1)));
           const text = printMessage(method, parts, [after]);
-          sent.push({ text, rank: random.next().value }, { text, rank: random.next().value });
+          sent.push({ text, rank: random.next().value! }, { text, rank: random.next().value! });
         }
         organiser = Meeting.parse(after.print());
       }
@@ -118,7 +118,7 @@ test('attendee: the messages of several changes in any order, some twice: she en
       assert.deepEqual(viewOf(stored), viewOf(organiser));
     },
   );
-  fc.assert(property, { seed: 1, numRuns: sampled(400) });
+  await fc.assert(property, { seed: 1, numRuns: sampled(400) });
 });
 
 test('organiser: replies out of order: neither an older one nor one for another time counts', () => {
@@ -146,7 +146,7 @@ test('organiser: replies out of order: neither an older one nor one for another 
   assert.deepEqual(answers, ['NEEDS-ACTION', 'ACCEPTED', 'ACCEPTED', 'TENTATIVE']);
 });
 
-test('iMIP mail: any text of a user: adds no header field and no part, and comes back from the calendar part', () => {
+test('iMIP mail: any text of a user: adds no header field and no part, and comes back from the calendar part', async () => {
   const hostile = fc.array(
     fc.constantFrom('\r\n', '\n', 'Bcc: x@y.test', '--=_ab', '=?', '"', 'ø', '😀', 'x'.repeat(500)),
   );
@@ -174,7 +174,7 @@ test('iMIP mail: any text of a user: adds no header field and no part, and comes
       assert.deepEqual(decoded.slice(1), [calendar]);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: sampled(200) });
+  await fc.assert(property, { seed: 1, numRuns: sampled(200) });
 });
 
 test('trust: the origin and the results of authentication: decide whether the author counts', () => {

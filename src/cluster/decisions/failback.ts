@@ -38,8 +38,7 @@ export interface FailbackFacts {
 }
 
 export type FailbackDecision =
-  | { readonly kind: 'stay'; readonly reason: string }
-  | { readonly kind: 'move'; readonly target: string };
+  { readonly kind: 'stay'; readonly reason: string } | { readonly kind: 'move'; readonly target: string };
 
 export function decideFailback(facts: FailbackFacts, policy: { readonly failbackAfterMs: number }): FailbackDecision {
   const group = member(facts.document.storageGroups, facts.storageGroup);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
@@ -356,11 +356,11 @@ test('heartbeats: stopped: sets no more timers', async () => {
   assert.equal(world.clock.pending, 0);
 });
 
-test('heartbeat datagram: what is written is read; any bytes, and any flipped bit: refused without a throw', () => {
+test('heartbeat datagram: what is written is read; any bytes, and any flipped bit: refused without a throw', async () => {
   const name = fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/);
   const run = fc.stringMatching(/^[0-9a-f]{16}$/);
   const beats = fc.record({ from: name, to: name, network: name, run, echo: run, sequence: fc.maxSafeNat() });
-  fc.assert(
+  await fc.assert(
     fc.property(beats, fc.nat(), (beat, at) => {
       const bytes = encodeBeat(beat, secret);
       assert.deepEqual(parseBeat(bytes, secret), { ...beat });
@@ -370,15 +370,15 @@ test('heartbeat datagram: what is written is read; any bytes, and any flipped bi
       assert.equal(parseBeat(bytes.subarray(0, at % bytes.length), secret), undefined);
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 600 }), (bytes) => {
       assert.equal(parseBeat(Buffer.from(bytes), secret), undefined);
     }),
   );
 });
 
-test('heartbeat datagram: rightly signed nonsense in the names: refused without a throw', () => {
-  fc.assert(
+test('heartbeat datagram: rightly signed nonsense in the names: refused without a throw', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (tail) => {
       const beat: Beat = { from: 'b', to: 'a', network: 'P', run: '1'.repeat(16), echo: '0'.repeat(16), sequence: 1 };
       const signed = resign(Buffer.concat([encodeBeat(beat, secret).subarray(0, 45), tail]));

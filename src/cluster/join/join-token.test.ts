@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isProblem } from '../../base/problem.ts';
 import { AUTHORITY_BYTES, JOIN_SECRET_BYTES, type JoinToken, parseJoinToken, printJoinToken } from './join-token.ts';
 
@@ -32,8 +32,8 @@ function faultOf(text: string): string {
   }
 }
 
-test('join token: any one: is read as it was printed, also wrapped, indented and in capitals', () => {
-  fc.assert(
+test('join token: any one: is read as it was printed, also wrapped, indented and in capitals', async () => {
+  await fc.assert(
     fc.property(tokens, fc.integer({ min: 1, max: 80 }), (token, width) => {
       const printed = printJoinToken(token);
       assert.match(printed, /^[0-9a-f]+$/);
@@ -54,8 +54,10 @@ test('join token: cut off anywhere, one character wrong, or more behind it: is r
   }
 });
 
-test('join token: any text: is refused in a sentence, or is a token', () => {
-  fc.assert(fc.property(fc.oneof(fc.string(), fc.stringMatching(/^01[0-9a-f]*$/)), (text) => faultOf(text) !== ''));
+test('join token: any text: is refused in a sentence, or is a token', async () => {
+  await fc.assert(
+    fc.property(fc.oneof(fc.string(), fc.stringMatching(/^01[0-9a-f]*$/)), (text) => faultOf(text) !== ''),
+  );
   assert.match(faultOf(''), /there is none/);
   assert.match(faultOf('TOKEN'), /only the digits/);
   assert.match(faultOf('a'.repeat(10_000_000)), /far too long/);

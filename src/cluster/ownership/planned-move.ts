@@ -13,8 +13,7 @@ import type { NodeSession } from './node-session.ts';
 import type { SteppingDown } from './stepping-down.ts';
 
 export type MoveResponse =
-  | { readonly kind: 'moved' }
-  | { readonly kind: 'not-moved' | 'unknown'; readonly reason: string };
+  { readonly kind: 'moved' } | { readonly kind: 'not-moved' | 'unknown'; readonly reason: string };
 
 export interface PlannedMoveOptions {
   readonly host: string;

@@ -56,7 +56,7 @@ export function chooseStorageGroups(
   for (const indexes of runsOf(wishes)) {
     if (names.length === 0) return undefined;
     const wish = wishes[indexes[0]!]!;
-    for (let done = 0; done < indexes.length; ) {
+    for (let done = 0; done < indexes.length;) {
       const { name, places, isOverfull } = chooseOne(document, measures, names, wish, indexes.length - done);
       const taken = indexes.slice(done, done + places);
       for (const index of taken) storageGroups[index] = name;

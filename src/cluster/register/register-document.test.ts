@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isProblem } from '../../base/problem.ts';
 import { documentOf, GROUP } from '../testing/documents.ts';
 import { parseAcceptorReply, parseAcceptorRequest } from '../votes/acceptor-message.ts';
@@ -45,7 +45,7 @@ test('register document: relations between fields: every broken one is refused',
   assert.throws(() => parseRegisterDocument({ ...twice, clusteredMailboxServers: servers }), invalid);
 });
 
-test('register document: anything at all, and a good one with anything in it: parsed or a Problem, nothing else', () => {
+test('register document: anything at all, and a good one with anything in it: parsed or a Problem, nothing else', async () => {
   const paths = [
     ['nodes'],
     ['storageGroups'],
@@ -53,7 +53,7 @@ test('register document: anything at all, and a good one with anything in it: pa
     ['clusteredMailboxServers', 'mbx01'],
     ['version'],
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.constantFrom(...paths), (junk, path) => {
       for (const candidate of [junk, planted(path, junk)]) {
         try {

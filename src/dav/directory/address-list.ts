@@ -163,7 +163,7 @@ export class AddressList {
 async function readStorageGroup(finder: CopyFinder, waitMs: number): Promise<Known[] | undefined> {
   const { storageGroup } = finder;
   const all: Known[] = [];
-  for (let after = 0; ; ) {
+  for (let after = 0; ;) {
     const page = await tryActive(finder, davMethods.addressPage, { after }, { waitMs });
     if (page === undefined) return undefined;
     for (const { isHidden, ...listed } of page.entries) {

@@ -44,9 +44,7 @@ type Request<K extends MailboxMethod> = Omit<RequestOf<DavMethods[K]>, 'key' | '
 
 /** 'unknown': no user or room of the user's customer. 'unavailable': its storage group does not respond. */
 export type Availability =
-  | { readonly principal: Principal; readonly periods: readonly BusyPeriod[] }
-  | 'unknown'
-  | 'unavailable';
+  { readonly principal: Principal; readonly periods: readonly BusyPeriod[] } | 'unknown' | 'unavailable';
 
 /** Its methods throw the Problems of protocol.ts, or a temporary one if no copy responds in time. */
 export class DavClient {
@@ -113,7 +111,7 @@ export class DavClient {
 
   /** The pages of a query. An object that is changed meanwhile may come twice. */
   async *query(request: Request<'query'>): AsyncGenerator<readonly ListedObject[]> {
-    for (let after: number | null = 0; after !== null; ) {
+    for (let after: number | null = 0; after !== null;) {
       const page: ResponseOf<DavMethods['query']> = await this.call('query', { ...request, after });
       yield page.objects;
       after = page.next;
@@ -122,7 +120,7 @@ export class DavClient {
 
   /** Any number of objects by name, in pages and in their order. Null for one that does not exist. */
   async *get(request: Request<'get'>): AsyncGenerator<readonly (ListedObject | null)[]> {
-    for (let from = 0; from < request.names.length; ) {
+    for (let from = 0; from < request.names.length;) {
       const page = await this.call('get', {
         ...request,
         names: request.names.slice(from, from + davLimits.pageObjects),

@@ -45,7 +45,7 @@ export class PublishedFiles {
     // Keyed by id, because an event that changes during the read is returned a second time.
     const texts = new Map<string, string>();
     let sizeBytes = 0;
-    for (let after: number | null = 0; after !== null && sizeBytes < limits.fileBytes; ) {
+    for (let after: number | null = 0; after !== null && sizeBytes < limits.fileBytes;) {
       const page: Page = await this.#dav.published('publishedPage', { ...key, detail: state.detail, after });
       if (page === null) return undefined;
       for (const { id, text } of page.events) {

@@ -1,7 +1,7 @@
 /** Outlook's meetings, tasks, contacts and meeting mails, converted and then read as an import or a delivery does. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isProblem } from '../../base/problem.ts';
 import { sampled } from '../../base/testing/sample.ts';
 import { DAY_MS, HOUR_MS } from '../../base/units.ts';
@@ -390,7 +390,7 @@ test('Outlook contact: a note that is folded just before BEGIN:VCARD: stays one 
   assert.equal(contactOf(card({ values: { ...CONTACT, [BODY]: note } }).parsed).note, note);
 });
 
-test('Outlook items: any text in any field, and a damaged stream: stay inside their properties', () => {
+test('Outlook items: any text in any field, and a damaged stream: stay inside their properties', async () => {
   const texts = fc.string({
     unit: fc.constantFrom(
       ...'\r\n\t\x01\x7f\u0085\uffff":;,\\^ =aé'.split(''),
@@ -428,5 +428,5 @@ test('Outlook items: any text in any field, and a damaged stream: stay inside th
       if (!isProblem(error, 'SourceDamaged')) throw error;
     }
   });
-  fc.assert(property, { numRuns: sampled(200) });
+  await fc.assert(property, { numRuns: sampled(200) });
 });

@@ -1,7 +1,7 @@
 /** Outlook's series and zones, converted and then expanded by our calendar, against a day-by-day reading of them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isProblem } from '../../base/problem.ts';
 import { sampled } from '../../base/testing/sample.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/units.ts';
@@ -105,7 +105,7 @@ const series = fc.record({
   fates: fc.array(fc.constantFrom('kept', 'cancelled', 'moved'), { maxLength: 6 }),
 });
 
-test('Outlook series: any pattern, zone, end and changed dates: our calendar shows the occurrences that Outlook does', () => {
+test('Outlook series: any pattern, zone, end and changed dates: our calendar shows the occurrences that Outlook does', async () => {
   const property = fc.property(series, ({ repetition, zone: [name, zoneValues], isAllDay, end, fates, ...drawn }) => {
     const startMinute = isAllDay ? 0 : drawn.startMinute;
     const [offsetMs, lengthMs] = [startMinute * MINUTE_MS, isAllDay ? 2 * DAY_MS : HOUR_MS];
@@ -134,7 +134,7 @@ test('Outlook series: any pattern, zone, end and changed dates: our calendar sho
     const values = { ...zoneValues, [keys.pattern]: pattern, [keys.isAllDay]: isAllDay, [keys.start]: start };
     assert.deepEqual(spansOf(values), starts.map((ms) => span(ms, ms + lengthMs)).sort());
   });
-  fc.assert(property, { numRuns: sampled(200) });
+  await fc.assert(property, { numRuns: sampled(200) });
 });
 
 test('Outlook events: any instant in a zone with rules by year: keeps the instant, also in the repeated hour', () => {
@@ -181,7 +181,7 @@ test('Outlook series: by Hijri, Hebrew or lunar months: only the first date is k
   assert.equal(spansOf({ [keys.pattern]: thai, [keys.seriesZone]: BERLIN }).length, 3);
 });
 
-test('Outlook series: damaged patterns and zones: are refused by a Problem, or give a text that the import can judge', () => {
+test('Outlook series: damaged patterns and zones: are refused by a Problem, or give a text that the import can judge', async () => {
   const originalMs = Date.UTC(2027, 1, 15, 9);
   const changes = [{ originalMs, startMs: originalMs, endMs: originalMs + HOUR_MS, subject: 'Größer', busyStatus: 0 }];
   const whole: [string, Buffer][] = [
@@ -211,5 +211,5 @@ test('Outlook series: damaged patterns and zones: are refused by a Problem, or g
       if (!isProblem(error, 'SourceDamaged')) throw error;
     }
   });
-  fc.assert(property, { numRuns: sampled(500) });
+  await fc.assert(property, { numRuns: sampled(500) });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ScramClient } from '../../access/testing/scram-client.ts';
 import { parseAddress } from '../../mail/address.ts';
 import { digestApplied } from '../../store/digest.ts';
@@ -21,7 +21,7 @@ async function story() {
   return { ...world, here, there, anna, bo, info };
 }
 
-test('login names: two in one: divided at the first slash behind the @, and no address ever is', () => {
+test('login names: two in one: divided at the first slash behind the @, and no address ever is', async () => {
   assert.deepEqual(splitNames({ user: 'a/b@x.test/c/d@x.test' }), { user: 'a/b@x.test', mailbox: 'c/d@x.test' });
   assert.deepEqual(splitNames({ user: BOTH, authorizationId: BOTH }), { user: ANNA, mailbox: INFO });
   assert.deepEqual(splitNames({ user: 'anna', authorizationId: 'info' }), { user: 'anna', mailbox: 'info' });
@@ -31,7 +31,7 @@ test('login names: two in one: divided at the first slash behind the @, and no a
     assert.equal(mailbox === undefined ? user : `${user}/${mailbox}`, typed);
     if (parseAddress(typed) !== undefined) assert.equal(mailbox, undefined);
   };
-  fc.assert(fc.property(names, isWhole), { numRuns: 2_000, seed: 1, examples: [['"a@a/a"@x.test']] });
+  await fc.assert(fc.property(names, isWhole), { numRuns: 2_000, seed: 1, examples: [['"a@a/a"@x.test']] });
 });
 
 test('delegates: a login that names both: opens the shared mailbox, with her password and her right only', async () => {

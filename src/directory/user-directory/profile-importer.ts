@@ -41,7 +41,7 @@ export class ProfileImporter {
   async run(finders: readonly CopyFinder[], source: ProfileSource): Promise<void> {
     this.mailboxes = 0;
     for (const finder of finders.slice())
-      for (let afterId: number | null = 0; afterId !== null; ) {
+      for (let afterId: number | null = 0; afterId !== null;) {
         const page: ResponseOf<typeof profileMethods.importing> | undefined = await tryActive(
           finder,
           profileMethods.importing,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeResponse, encodeQuery, type QueryType } from './dns-message.ts';
 
 const [ID, NAME, EDNS_BYTES] = [7, 'far.test', 11];
@@ -60,7 +60,7 @@ test('DNS response: to another query, cut off, or with a loop: is ignored', () =
     assert.equal(ignored, undefined);
 });
 
-test('DNS response: with any bytes changed: never throws, and has only names that can be quoted', () => {
+test('DNS response: with any bytes changed: never throws, and has only names that can be quoted', async () => {
   const changes = fc.array(fc.tuple(fc.nat(ALIASED.length - 1), fc.nat(255)), { maxLength: 4 });
   const property = fc.property(changes, (list) => {
     const bytes = Buffer.from(ALIASED);
@@ -68,5 +68,5 @@ test('DNS response: with any bytes changed: never throws, and has only names tha
     for (const { exchange } of decodeResponse(bytes, ID, { name: NAME, type: 'MX' })?.values ?? [])
       assert.match(exchange, /^[\w.*?-]*$/);
   });
-  fc.assert(property, { numRuns: 3_000, seed: 1 });
+  await fc.assert(property, { numRuns: 3_000, seed: 1 });
 });

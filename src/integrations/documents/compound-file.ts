@@ -60,7 +60,7 @@ function allocationTable(file: Buffer, sectorBytes: number): Buffer {
   if (count * sectorBytes > file.length) throw unreadable('its header is damaged');
   const parts: Buffer[] = [];
   let list = file.subarray(HEADER_TABLE.start, HEADER_TABLE.end);
-  for (let next = file.readUInt32LE(68); ; ) {
+  for (let next = file.readUInt32LE(68); ;) {
     for (let at = 0; at < list.length && parts.length < count; at += 4) parts.push(sectorAt(list.readUInt32LE(at)));
     if (parts.length === count) return Buffer.concat(parts);
     list = sectorAt(next).subarray(0, -4);

@@ -63,7 +63,7 @@ const EMBEDDED_OBJECT = 0x10_11;
 /** A container's header is followed by its records, so one pass visits them all (MS-PPT 2.3.1). */
 function readSlides(stream: Buffer, storage: Storage, found: FoundText): void {
   if (storage.get('Current User')?.().readUInt32LE(12) === SLIDES.encrypted) throw unreadable('it is encrypted');
-  for (let at = 0; at + 8 <= stream.length; ) {
+  for (let at = 0; at + 8 <= stream.length;) {
     const [type, end] = [stream.readUInt16LE(at + 2), at + 8 + stream.readUInt32LE(at + 4)];
     if (end > stream.length) throw unreadable('its end is missing');
     if (type === SLIDES.wideText || type === SLIDES.narrowText)

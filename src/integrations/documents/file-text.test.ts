@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { mayHaveAttachedFiles } from '../../mail/search/attachment-text.ts';
 import { attachedFiles, fileText } from './file-text.ts';
@@ -38,7 +38,7 @@ test('file text: encrypted, cut, scanned or unknown: it is not whole', async () 
 
 test('file text: a changed byte in any format: it ends, and a ZIP file never gives other text as whole', async () => {
   const names = OPEN_NAMES.filter((name) => !name.endsWith('.pdf'));
-  const change = fc.asyncProperty(fc.constantFrom(...names), fc.nat(), fc.nat(255), async (name, at, byte) => {
+  const change = fc.property(fc.constantFrom(...names), fc.nat(), fc.nat(255), async (name, at, byte) => {
     const bytes = Buffer.from(sample(name));
     bytes[at % bytes.length] = byte;
     const { folded, isWhole } = await read(bytes);

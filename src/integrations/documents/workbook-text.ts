@@ -16,7 +16,7 @@ const RECORD = {
 const [WIDE, HAS_PHONETICS, HAS_RUNS] = [1, 4, 8];
 
 export function readWorkbook(stream: Buffer, found: FoundText): void {
-  for (let at = 0; at + 4 <= stream.length; ) {
+  for (let at = 0; at + 4 <= stream.length;) {
     const type = stream.readUInt16LE(at);
     if (type === RECORD.password) throw unreadable('it is encrypted');
     const parts: Buffer[] = [];
@@ -76,7 +76,7 @@ class RecordReader {
   }
 
   skip(length: number): this {
-    for (let left = length; left > 0; ) left -= this.#take(left).length;
+    for (let left = length; left > 0;) left -= this.#take(left).length;
     return this;
   }
 
@@ -96,7 +96,7 @@ class RecordReader {
   /** Each continuation inside a string begins with the width of its characters. */
   characters(count: number, flags: number): string {
     let text = '';
-    for (let isWide = flags & WIDE; text.length < count; ) {
+    for (let isWide = flags & WIDE; text.length < count;) {
       if (this.#part.length === 0) isWide = this.number(1) & WIDE;
       text += this.#take((count - text.length) * (isWide ? 2 : 1)).toString(isWide ? 'utf16le' : 'latin1');
     }

@@ -75,7 +75,7 @@ class GroupWalk {
 
   async #listOf(group: Entry): Promise<readonly Member[]> {
     let members = membersOf(group);
-    for (let next = nextMembers(group); next !== undefined; ) {
+    for (let next = nextMembers(group); next !== undefined;) {
       const rest = await this.#reader.read(group.dn, [next]);
       if (rest === undefined) throw unreadable(group.dn, NOT_THERE);
       const more = membersOf(rest);

@@ -135,7 +135,7 @@ export class LdapConnection {
     const { pageEntries: pageSize, maxGroupEntries } = this.#limits;
     const pages = this.#client.searchPaginated(request.base, { ...optionsOf(request), paged: { pageSize } });
     const entries: Entry[] = [];
-    for (let count = 0; count <= maxGroupEntries; ) {
+    for (let count = 0; count <= maxGroupEntries;) {
       const page = await this.#answered(pages.next()).catch((error: unknown) => {
         if (count > 0 || !isOfEntry(error)) throw error;
       });

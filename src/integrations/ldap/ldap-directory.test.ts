@@ -22,7 +22,7 @@ interface Request {
 /** Requests are short, and never cut. */
 function requestsIn(bytes: Buffer): readonly Request[] {
   const all: Request[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = bytes[at + 1] ?? 0;
     const lengthBytes = first & 0x80 ? first & 0x7f : 0;
     const start = at + 2 + lengthBytes;

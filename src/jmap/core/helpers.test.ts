@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseUtcDate } from './json.ts';
 import { jmapLimits } from './limits.ts';
 import { applyPatch } from './patch.ts';
@@ -18,14 +18,14 @@ const nested = (path: string[], leaf: unknown) =>
 const resolve = (result: Record<string, unknown>, path: string) =>
   resolveReferences({ '#x': { resultOf: 'a', name: 'A', path } }, [['A', result, 'a']])['x'];
 
-test('JMAP pointers: any keys: a reference reads the value, and a patch replaces it in a copy', () => {
+test('JMAP pointers: any keys: a reference reads the value, and a patch replaces it in a copy', async () => {
   const property = fc.property(keys, (path) => {
     const record = nested(path, 1);
     const patched = Object.fromEntries(applyPatch(record, { [pointerTo(path)]: 2 }));
     assert.equal(JSON.stringify(patched), JSON.stringify(nested(path, 2)));
     assert.equal(resolve(record, `/${pointerTo(path)}`), 1);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('JMAP patches: overlapping paths, arrays, missing parents and prototypes: are invalid', () => {
@@ -49,7 +49,7 @@ test('JMAP references: wildcards flatten, and wrong paths and large fan-outs are
   assert.throws(() => resolve(result, '/many/*'), { type: 'requestTooLarge' });
 });
 
-test('JMAP responses: any records: are printed once, and give the JSON of the whole', () => {
+test('JMAP responses: any records: are printed once, and give the JSON of the whole', async () => {
   const object = fc.dictionary(key, fc.jsonValue({ maxDepth: 1 }), { maxKeys: 2 });
   const property = fc.property(object, fc.array(object, { maxLength: 3 }), (rest, records) => {
     const list = withPrinted(
@@ -58,7 +58,7 @@ test('JMAP responses: any records: are printed once, and give the JSON of the wh
     );
     assert.equal(String(Buffer.concat(printResult({ ...rest, list }))), JSON.stringify({ ...rest, list: records }));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('JMAP dates: only existing times in UTC are read', () => {

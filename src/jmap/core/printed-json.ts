@@ -49,7 +49,7 @@ export function* printAhead(member: JsonObject): Steps<void> {
 function* fragmentsOf(value: unknown): Generator<string> {
   if (typeof value === 'string') {
     yield '"';
-    for (let rest = value; rest !== ''; ) {
+    for (let rest = value; rest !== '';) {
       const piece = cutText(rest, STEP_CHARACTERS);
       rest = rest.slice(piece.length);
       yield JSON.stringify(piece).slice(1, -1);

@@ -164,7 +164,7 @@ export async function readChunks(readAt: (offset: number) => Promise<Buffer>) {
   const { sizeBytes, bytes: first } = b.decode(downloadChunk, await readAt(0));
   async function* chunks(): AsyncGenerator<Buffer> {
     yield first;
-    for (let offset = first.length; offset < sizeBytes; ) {
+    for (let offset = first.length; offset < sizeBytes;) {
       const next = b.decode(downloadChunk, await readAt(offset));
       if (next.sizeBytes !== sizeBytes || next.bytes.length === 0) throw blobNotFound();
       offset += next.bytes.length;

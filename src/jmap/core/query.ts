@@ -42,8 +42,7 @@ export const queryChangesArguments = {
 };
 
 export type Filter<C> =
-  | { readonly operator: 'AND' | 'OR' | 'NOT'; readonly conditions: readonly Filter<C>[] }
-  | { readonly condition: C };
+  { readonly operator: 'AND' | 'OR' | 'NOT'; readonly conditions: readonly Filter<C>[] } | { readonly condition: C };
 
 /** MethodError('invalidArguments' | 'unsupportedFilter') */
 export function parseFilter<C>(filter: JsonObject | null, parseCondition: (condition: JsonObject) => C): Filter<C> {

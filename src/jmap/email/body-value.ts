@@ -49,7 +49,7 @@ async function decodeStart(message: Pieces, part: Part, wantedBytes: number, yie
   const { sizeBytes, read } = partOf(message, part.bodyStart, part.bodyEnd);
   const chunks: Buffer[] = [];
   let offset = 0;
-  for (let decodedBytes = 0; offset < sizeBytes && decodedBytes <= wantedBytes; ) {
+  for (let decodedBytes = 0; offset < sizeBytes && decodedBytes <= wantedBytes;) {
     const bytes = await read(offset, STEP_BYTES);
     const length = offset + STEP_BYTES >= sizeBytes ? bytes.length : decodableLength(bytes, part.encoding);
     const chunk = decodeTransferEncoding(bytes.subarray(0, length), part.encoding);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import PostalMime from 'postal-mime';
 import { SeededRandom } from '../../base/random.ts';
 import { parseHeader } from '../../mail/message/header/header.ts';
@@ -31,7 +31,7 @@ test('Email/set: any draft: is read back as it was given, and postal-mime finds 
     texts: fc.array(body, { minLength: 1, maxLength: 2 }),
     file: fc.option(fc.record({ name, bytes: fc.uint8Array({ minLength: 1, maxLength: 200 }) }), { freq: 2 }),
   });
-  const roundTrip = fc.asyncProperty(drafts, async ({ header, texts, file }) => {
+  const roundTrip = fc.property(drafts, async ({ header, texts, file }) => {
     const { id, blobId, size, threadId } = await createEmail(jo, {
       ...header,
       bodyValues: Object.fromEntries(texts.map((value, index) => [index, { value }])),
@@ -56,7 +56,7 @@ test('Email/set: any draft: is read back as it was given, and postal-mime finds 
   await fc.assert(roundTrip, { numRuns: 40 });
 });
 
-test('header forms: any text: gives one field or a refusal, and can be read in every form', () => {
+test('header forms: any text: gives one field or a refusal, and can be read in every form', async () => {
   const property = fc.property(textOf('\r\n', '\n', '\r', '\0', '\r\n ', 'Bcc: x', '\ud800'), (text) => {
     const values = [
       ['Raw', text],
@@ -77,7 +77,7 @@ test('header forms: any text: gives one field or a refusal, and can be read in e
       if (Array.isArray(value)) assert.equal(read.get(form).length, 1);
     }
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 test('Email/set: embedded, large and attached messages: get the usual MIME tree and their exact bytes', async (t) => {

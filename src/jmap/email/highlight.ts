@@ -43,7 +43,7 @@ function findTerms(text: string, terms: readonly string[], limit: number): Range
     for (let at = folded.indexOf(term); at !== -1; at = folded.indexOf(term, at + term.length))
       marked.fill(1, at, at + term.length);
   const ranges: Range[] = [];
-  for (let start = marked.indexOf(1); start !== -1 && ranges.length < limit; ) {
+  for (let start = marked.indexOf(1); start !== -1 && ranges.length < limit;) {
     const end = marked.indexOf(0, start);
     // The match may end within a ligature, or before accents and blanks that folding drops.
     const through = text.slice(0, Math.max(unfoldedOffset(text, end - 1) + 1, unfoldedOffset(text, end)));

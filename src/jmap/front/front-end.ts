@@ -118,7 +118,7 @@ async function* inChunks(content: AsyncIterable<Buffer> | Iterable<Buffer>): Asy
   const chunk = Buffer.allocUnsafe(jmapLimits.chunkBytes);
   let size = 0;
   for await (const piece of content) {
-    for (let start = 0; start < piece.length; ) {
+    for (let start = 0; start < piece.length;) {
       const copied = piece.copy(chunk, size % chunk.length, start);
       start += copied;
       size += copied;

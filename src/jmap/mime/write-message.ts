@@ -78,7 +78,7 @@ class PartWriter {
       return this.#output.add(`\r\n${text.replaceAll('\n', '\r\n')}`);
     this.#output.add('Content-Transfer-Encoding: quoted-printable\r\n\r\n');
     const encode = quotedPrintableEncoder(false);
-    for (let rest = text; rest !== ''; ) {
+    for (let rest = text; rest !== '';) {
       const piece = cutText(rest, rest[STEP_BYTES] === '\n' ? STEP_BYTES + 1 : STEP_BYTES);
       rest = rest.slice(piece.length);
       // Copying the bytes lets the encoder's oversized buffer be freed.

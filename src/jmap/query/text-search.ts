@@ -37,7 +37,7 @@ export async function searchTexts(
     const view = new FolderView(account, folder);
     const narrow = async (among: Uint32Array, keys: readonly SearchKey[]): Promise<Uint32Array> => {
       let uids = among;
-      for (const rest = longestFirst(keys); rest.length > 0 && uids.length > 0; ) {
+      for (const rest = longestFirst(keys); rest.length > 0 && uids.length > 0;) {
         const children = rest.splice(0, TERMS_PER_SEARCH);
         if (uids.length < view.uids.length) children.push({ key: 'uid', set: UidSet.of(uids) });
         uids = await searchFolder(account, view, { key: 'and', children }, onUnreadable);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { assertLinear } from '../testing/linear.ts';
 import { MboxSplitter, withoutFromQuotes } from './mbox.ts';
 
@@ -79,7 +79,7 @@ test('mbox: quoted lines lose one quote, and nothing else changes', () => {
   for (const [quoted = '', plain] of cases) assert.equal(withoutFromQuotes(Buffer.from(quoted)).toString(), plain);
 });
 
-test('mbox: whatever is written as the standard says: comes back, however the file is cut', () => {
+test('mbox: whatever is written as the standard says: comes back, however the file is cut', async () => {
   const line = fc.oneof(
     fc.constantFrom('', 'From me', '>From you', '>>From us', 'x:y'),
     fc.stringMatching(/^[ -~]{0,20}$/),
@@ -87,7 +87,7 @@ test('mbox: whatever is written as the standard says: comes back, however the fi
   const message = fc
     .array(line, { maxLength: 8 })
     .map((lines) => `Subject: x\n\n${lines.map((each) => `${each}\n`).join('')}`);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(message, { maxLength: 5 }), fc.integer({ min: 1, max: 50 }), (messages, pieceBytes) => {
       const file = messages.map((text) => `From a\n${text.replace(/^(>*From )/gm, '>$1')}\n`).join('');
       const found = split(file, pieceBytes).map((text) => withoutFromQuotes(Buffer.from(text)).toString());

@@ -55,7 +55,7 @@ export class MboxSplitter {
   }
 
   push(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const lineFeed = bytes.indexOf(LF, at);
       const end = lineFeed === -1 ? bytes.length : lineFeed + 1;
       const wanted = HEAD_BYTES - this.#head.length;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { piecesOf } from '../../base/pieces.ts';
 import { withBinaryPartsEncoded } from './binary-parts.ts';
 import { decodeTransferEncoding } from './encoding/transfer-encoding.ts';
@@ -22,7 +22,7 @@ function contentsOf(bytes: Buffer, part: Part = parseMessage(bytes).root): strin
 test('binary parts: any bytes in parts and in attached messages: the stored message decodes to the same', async () => {
   const body = fc.string({ unit: fc.constantFrom('\0', '\r', '\n', '\r\n', 'x', '\xff', '-'), maxLength: 200 });
   const header = fc.constantFrom('', 'A: b\r\n', 'Content-Type: message/rfc822\r\n\r\n');
-  const property = fc.asyncProperty(fc.array(fc.tuple(header, body), { minLength: 1 }), async (parts) => {
+  const property = fc.property(fc.array(fc.tuple(header, body), { minLength: 1 }), async (parts) => {
     const texts = parts.map(([before, text]) => `--b\r\n${before}Content-Transfer-Encoding: binary\r\n\r\n${text}\r\n`);
     const message = await stored(`Content-Type: multipart/mixed; boundary=b\r\n\r\n${texts.join('')}--b--\r\n`);
     assert.deepEqual(
@@ -51,7 +51,7 @@ test('binary parts: any mix of MIME and garbage: there is a message without a NU
     size: 'max',
   });
   await fc.assert(
-    fc.asyncProperty(text, async (each) => !(await stored(each)).includes(0)),
+    fc.property(text, async (each) => !(await stored(each)).includes(0)),
     { seed: 1, numRuns: 500 },
   );
 });

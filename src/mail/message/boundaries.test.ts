@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { assertLinear } from '../testing/linear.ts';
 import { OpenBoundaries } from './boundaries.ts';
 
 const short = fc.string({ unit: fc.constantFrom('a', 'b', '-'), minLength: 1, maxLength: 4 });
 
-test('boundaries: whatever is opened and closed: the longest that a line begins with, the last opened of equal ones', () => {
-  fc.assert(
+test('boundaries: whatever is opened and closed: the longest that a line begins with, the last opened of equal ones', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.option(short), { maxLength: 12 }), short, (steps, line) => {
       const boundaries = new OpenBoundaries<number>();
       const open: { text: string; owner: number }[] = [];

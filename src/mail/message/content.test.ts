@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_HEADER_BYTES, MAX_HEADER_FIELDS } from '../limits.ts';
 import { assertLinear } from '../testing/linear.ts';
 import { ContentScanner } from './content.ts';
@@ -57,9 +57,9 @@ test('content: Received fields: those of the header only, in any case and cut an
     assert.equal(scan([text.slice(0, cut), text.slice(cut)]).receivedCount, 2);
 });
 
-test('content: any bytes in any pieces: the same finding as in one piece', () => {
+test('content: any bytes in any pieces: the same finding as in one piece', async () => {
   const piece = fc.constantFrom('\r', '\n', '\r\n', '\0', 'a', 'Received:', '.', '\r\n\r\n');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
       const whole = scan([pieces.join('')]);
       const cut = scan(pieces);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crc32 } from '../../base/checksum.ts';
 import { findHeaderEnd } from './header/header.ts';
 import { IDENTIFYING_BYTES, identityOf } from './identity.ts';
@@ -42,7 +42,7 @@ test('identity: the same header and length, and another text: another id', () =>
   assert.notEqual(idsOf('Subject: a\r\n\r\none')[0], idsOf('Subject: a\r\n\r\ntwo')[0]);
 });
 
-test('identity: any bytes: it is the same however much is read behind the header', () => {
+test('identity: any bytes: it is the same however much is read behind the header', async () => {
   const parts = fc.constantFrom(
     'References:',
     'Message-ID: ',
@@ -56,7 +56,7 @@ test('identity: any bytes: it is the same however much is read behind the header
     'ü',
     '<'.repeat(40_000),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(parts, { maxLength: 20 }), (all) => {
       const bytes = Buffer.from(all.join(''));
       assert.deepEqual(idsOf(bytes, Math.min(findHeaderEnd(bytes), IDENTIFYING_BYTES)), idsOf(bytes));

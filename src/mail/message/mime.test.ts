@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import type { Pieces } from '../../base/pieces.ts';
 import { MAX_PART_DEPTH, MAX_PARTS } from '../limits.ts';
@@ -375,7 +375,7 @@ test('mime: long bodies with dashes anywhere, in windows of any size: each part 
     fc.nat(700).map((length) => 'x'.repeat(length)),
   );
   const bodies = fc.array(fc.array(line, { minLength: 1, maxLength: 40, size: 'max' }), { minLength: 1, maxLength: 4 });
-  const property = fc.asyncProperty(bodies, fc.integer({ min: 1, max: 6_000 }), async (all, windowBytes) => {
+  const property = fc.property(bodies, fc.integer({ min: 1, max: 6_000 }), async (all, windowBytes) => {
     const texts = all.map((lines) => `first\r\n${lines.join('\r\n')}`);
     const parts = texts.map((text) => `--b\r\n\r\n${text}\r\n`).join('');
     const message = Buffer.from(`Content-Type: multipart/mixed; boundary=b\r\n\r\n${parts}--b--\r\n`);
@@ -419,7 +419,7 @@ const WORDS = [
 
 test('mime: windows end anywhere, in headers, delimiters and long lines: the structure is that of the whole', async () => {
   const words = fc.array(fc.constantFrom(...WORDS), { maxLength: 80, size: 'max' });
-  const property = fc.asyncProperty(words, fc.integer({ min: 1, max: 1_500 }), async (all, windowBytes) => {
+  const property = fc.property(words, fc.integer({ min: 1, max: 1_500 }), async (all, windowBytes) => {
     const bytes = Buffer.from(`Content-Type: multipart/mixed; boundary=b\r\n${all.join('')}`);
     const whole = parseMessage(bytes);
     assert.deepEqual(await parseMessageInTurns(inFile(bytes), noTurn, windowBytes), whole);

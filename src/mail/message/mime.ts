@@ -50,7 +50,7 @@ export function parseMessage(bytes: MessageBytes): MessageStructure {
   const isHere = Buffer.isBuffer(bytes);
   const memory = isHere ? undefined : Buffer.allocUnsafeSlow(BYTES_PER_TURN + MARGIN_BYTES);
   const scan = new StructureScanner(bytes.length, isHere ? bytes : NOTHING, BYTES_PER_TURN).scan();
-  for (let step = scan.next(); ; ) {
+  for (let step = scan.next(); ;) {
     if (step.done === true) return step.value;
     const wanted = step.value;
     if (!wanted) step = scan.next();
@@ -73,7 +73,7 @@ export async function parseMessageInTurns(
   const first = isHere ? message.subarray(0, windowBytes + MARGIN_BYTES) : NOTHING;
   const memory = isHere ? undefined : Buffer.allocUnsafeSlow(Math.min(sizeBytes, windowBytes + MARGIN_BYTES));
   const scan = new StructureScanner(sizeBytes, first, windowBytes, opensGlobal).scan();
-  for (let step = scan.next(); ; ) {
+  for (let step = scan.next(); ;) {
     if (step.done === true) return step.value;
     await yieldTurn();
     const wanted = step.value;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { assertLinear } from '../testing/linear.ts';
@@ -33,9 +33,9 @@ test('mended content: what is right already: the same bytes, not a copy', () => 
   assert.equal(repairedContent(clean), clean);
 });
 
-test('mended content: any bytes: sendable, and mended once and for all', () => {
+test('mended content: any bytes: sendable, and mended once and for all', async () => {
   const piece = fc.constantFrom('\r', '\n', '\0', 'a', '\r\n', ' ');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
       const result = repairedContent(Buffer.from(pieces.join('')));
       const scanner = new ContentScanner();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { piecesOf, wholeOf } from '../../base/pieces.ts';
 import { opaqueSignature } from '../testing/opaque-signature.ts';
 import { signedContent } from './signed-data.ts';
@@ -15,7 +15,7 @@ async function unwrap(bytes: Buffer): Promise<Buffer | undefined> {
 test('signed data: content of any size, whole or in chunks: is returned unchanged', async () => {
   const chunkBytes = fc.option(fc.integer({ min: 50, max: 70_000 }), { nil: undefined });
   await fc.assert(
-    fc.asyncProperty(fc.nat(200_000), chunkBytes, async (size, chunk) => {
+    fc.property(fc.nat(200_000), chunkBytes, async (size, chunk) => {
       const content = Buffer.alloc(size, 'Signed text\0\0\x04');
       assert.deepEqual(await unwrap(opaqueSignature(content, chunk)), content);
     }),
@@ -33,7 +33,7 @@ test('signed data: encrypted data, or an end within the content: has no content'
 
 test('signed data: any damaged byte: never throws', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.nat(), fc.nat(255), fc.constantFrom(undefined, 3), async (position, value, chunk) => {
+    fc.property(fc.nat(), fc.nat(255), fc.constantFrom(undefined, 3), async (position, value, chunk) => {
       const signed = opaqueSignature(Buffer.from('Some text'), chunk);
       signed[position % signed.length] = value;
       assert.ok(((await unwrap(signed))?.length ?? 0) < signed.length);

@@ -106,7 +106,7 @@ function nextAbove({ parents, rowOfNode }: Links, node: number): number {
   let found = parents[node] ?? NONE;
   if (found === NONE) return NONE;
   while (rowOfNode[found] === NONE && parents[found] !== NONE) found = parents[found] ?? NONE;
-  for (let at = node; at !== found; ) {
+  for (let at = node; at !== found;) {
     const next = parents[at] ?? NONE;
     parents[at] = found;
     at = next;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isProblem } from '../../base/problem.ts';
 import { sampled } from '../../base/testing/sample.ts';
 import { assertLinear } from '../testing/linear.ts';
@@ -23,7 +23,7 @@ function read(values: Values) {
 const document = (body: string, header = ''): string => `{\\rtf1\\ansi\\ansicpg1252${header}\\deff0${FONTS}${body}}`;
 const textOf = (body: string): string => readRtf(Buffer.from(document(body), 'latin1')).content;
 
-test('compressed RTF: the example of the specification, and any text: is restored', () => {
+test('compressed RTF: the example of the specification, and any text: is restored', async () => {
   const example = '2d0000002b0000004c5a4675f1c5c7a703000a007263706731323542320af32068656c090020627705b06c647d0a800fa0';
   assert.equal(String(decompressRtf(Buffer.from(example, 'hex'))), '{\\rtf1\\ansi\\ansicpg1252\\pard hello world}\r\n');
   const texts = fc.array(fc.constantFrom('\\par ', 'a', 'ab', '\xff', 'x'.repeat(300), 'Arial'), {
@@ -34,7 +34,7 @@ test('compressed RTF: the example of the specification, and any text: is restore
     texts,
     (parts) => decompressRtf(compressedRtf(parts.join(''))).toString('latin1') === parts.join(''),
   );
-  fc.assert(property, { numRuns: sampled(100) });
+  await fc.assert(property, { numRuns: sampled(100) });
 });
 
 test('RTF: a document: becomes readable text', () => {
@@ -113,7 +113,7 @@ test('HTML as text: paragraphs, lists, cells, links and preformatted text: keep 
   assert.equal(htmlAsText(html), 'a bc\nd\n\n• e\n• f <http://f.test/?a&b>\n\ng\th\n\n i\n j');
 });
 
-test('RTF: any tokens and any bytes: well-formed text or a Problem', () => {
+test('RTF: any tokens and any bytes: well-formed text or a Problem', async () => {
   const words = String.raw`{ } \* \' \'e4 \u-1 \u55296 \uc9 \bin9 \bin-1 \f2 \f3 \field \fldinst \fonttbl \fromhtml1 \htmltag \cell \ansicpg65000 \ansicpg-1 \ a`;
   const rtf = fc.array(fc.constantFrom(' ', ...words.split(' ')), { maxLength: 40, size: 'max' });
   const property = fc.property(rtf, fc.uint8Array({ maxLength: 60 }), (tokens, bytes) => {
@@ -128,7 +128,7 @@ test('RTF: any tokens and any bytes: well-formed text or a Problem', () => {
       assert.ok(isProblem(error, 'SourceDamaged'));
     }
   });
-  fc.assert(property, { numRuns: sampled(3_000) });
+  await fc.assert(property, { numRuns: sampled(3_000) });
 });
 
 test('RTF and HTML: repeated constructs: take linear time', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SeededRandom } from '../../base/random.ts';
 import { parseImportedHash } from './imported-hash.ts';
 import { columnHolds, type FieldSource, isDefaultScheme, isEvidentHash, readPasswordField } from './password-field.ts';
@@ -114,7 +114,7 @@ test('password field: a default scheme: it applies only to values that name none
   assert.deepEqual(names.filter(isDefaultScheme), ['ssha256.hex', 'PLAIN']);
 });
 
-test('password field: any text: {PLAIN} makes it the password, and an accepted hash is one word that parses', () => {
+test('password field: any text: {PLAIN} makes it the password, and an accepted hash is one word that parses', async () => {
   const pieces = ['$', '{', '}', '{CRYPT}', '{SSHA}', '{MD5.HEX}', '$1$', '$6$', BCRYPT, '!', ' ', ',', 'ab'.repeat(8)];
   const texts = fc
     .array(fc.oneof(fc.constantFrom(...pieces), fc.string()), { minLength: 1 })
@@ -127,5 +127,5 @@ test('password field: any text: {PLAIN} makes it the password, and an accepted h
     assert.match(field.text, /^\S{1,500}$/);
     assert.notEqual(parseImportedHash(field.text).kind, 'unusable');
   });
-  fc.assert(holds, { seed: Number(process.env['HOLDFAST_SEED'] ?? 1), numRuns: 500 });
+  await fc.assert(holds, { seed: Number(process.env['HOLDFAST_SEED'] ?? 1), numRuns: 500 });
 });

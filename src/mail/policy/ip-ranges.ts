@@ -75,7 +75,7 @@ export class IpRangeSet {
     const ip = this.#ranges.length === 0 ? undefined : parsePeerAddress(address);
     if (ip === undefined) return undefined;
     const wanted = numberOf(ip);
-    for (let [low, high] = [0, this.#ranges.length]; low < high; ) {
+    for (let [low, high] = [0, this.#ranges.length]; low < high;) {
       const middle = (low + high) >>> 1;
       const range = this.#ranges[middle] as IpRange;
       if (wanted < range.first) high = middle;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { deliveryLimits } from '../transit/delivery.ts';
 import { decodeTrace, encodeTrace } from '../transit/delivery-trace.ts';
 import { IpRangeSet } from './ip-ranges.ts';
@@ -23,8 +23,8 @@ test('sender lists: entries: each has one spelling, and near misses are refused'
     assert.equal(parseEntry(text), undefined, text);
 });
 
-test('sender lists: any text: an entry parses to itself, and an IP address matches itself', () => {
-  fc.assert(
+test('sender lists: any text: an entry parses to itself, and an IP address matches itself', async () => {
+  await fc.assert(
     fc.property(
       fc.oneof(fc.string({ unit: fc.constantFrom('A', 'ü', '.test', '@', '*', '.', '"', '1') }), fc.ipV4(), fc.ipV6()),
       (text) => {
@@ -37,8 +37,8 @@ test('sender lists: any text: an entry parses to itself, and an IP address match
   );
 });
 
-test('sender lists: overlapping IP ranges: the set agrees with a scan', () => {
-  fc.assert(
+test('sender lists: overlapping IP ranges: the set agrees with a scan', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(30), fc.nat(10))), fc.nat(40), (ranges, wanted) => {
       const set = new IpRangeSet(ranges.map(([first, more]) => `10.0.0.${first}-10.0.0.${first + more}`));
       const isInside = ranges.some(([first, more]) => first <= wanted && wanted <= first + more);
@@ -64,9 +64,9 @@ test('sender lists: findings for a thousand domains: the trace stays within its 
   assert.equal(decodeTrace(trace).lists?.blocked?.[20], blocked[20]);
 });
 
-test("sender lists: IPv6 ranges and networks: the set agrees with Node's BlockList", () => {
+test("sender lists: IPv6 ranges and networks: the set agrees with Node's BlockList", async () => {
   const groups = fc.array(fc.constantFrom('0', '0', '1', 'fe80'), { minLength: 8, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(groups, groups, groups, fc.nat(8), (first, last, wanted, kept) => {
       const network = first.map((group, index) => (index < kept ? group : '0')).join(':');
       const [from = '', to = ''] = [first.join(':'), last.join(':')].sort();

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { deliveryLimits } from '../transit/delivery.ts';
 import { decodeTrace, encodeTrace } from '../transit/delivery-trace.ts';
 import { envelopeIn, tracesWith } from './envelope.ts';
 
 const base = { type: 'Spam', reason: 'a\tb\nc', deliveryId: '00', sizeBytes: 1, isOutgoing: false } as const;
 
-test('quarantine envelope: any recipients and results: each recipient is in one trace, and all traces fit', () => {
+test('quarantine envelope: any recipients and results: each recipient is in one trace, and all traces fit', async () => {
   const text = fc.string({ maxLength: 254, size: 'max' });
   const recipients = fc.array(
     fc.tuple(text, text).map(([reference, name]) => ({ reference, name })),
@@ -23,7 +23,7 @@ test('quarantine envelope: any recipients and results: each recipient is in one 
     assert.ok(traces.every((trace) => Buffer.byteLength(trace) <= deliveryLimits.maxTraceBytes));
     assert.ok(traces.every((trace) => envelopeIn(encodeTrace(decodeTrace(trace))) === undefined));
   });
-  fc.assert(property, { numRuns: 30, seed: Number(process.env['HOLDFAST_SEED'] ?? 1) });
+  await fc.assert(property, { numRuns: 30, seed: Number(process.env['HOLDFAST_SEED'] ?? 1) });
 });
 
 test("quarantine envelope: spelled in a sender's parts of the trace: it is not read", () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_PREVIEW_HTML_BYTES, MAX_PREVIEW_PARTS } from '../limits.ts';
 import { parseMessage } from '../message/mime.ts';
 import { corpusMails } from '../testing/corpus.ts';
@@ -53,7 +53,7 @@ test('preview: runs of what has no width: linear', () => {
   }
 });
 
-test('preview: real mail, and any bytes: one line of at most 200 characters', () => {
+test('preview: real mail, and any bytes: one line of at most 200 characters', async () => {
   const previews = Array.from(corpusMails(30), ({ bytes }) => previewIn(bytes));
   assert.deepEqual(
     previews.filter((text) => !isOneShortLine(text)),
@@ -61,7 +61,7 @@ test('preview: real mail, and any bytes: one line of at most 200 characters', ()
   );
   assert.ok(previews.filter((text) => text === '').length < previews.length / 50);
   const types = fc.constantFrom('text/plain', 'text/html', 'text/plain; charset=utf-16', 'text/html; charset=utf-7');
-  fc.assert(
+  await fc.assert(
     fc.property(types, fc.uint8Array({ maxLength: 900, size: 'max' }), (type, body) =>
       isOneShortLine(previewIn(Buffer.concat([Buffer.from(part(type, '')), body]))),
     ),

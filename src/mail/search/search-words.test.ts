@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { assertLinear } from '../testing/linear.ts';
 import { foldForSearch } from './search-fold.ts';
 import { MAX_WORD_CHARACTERS, searchPieces, wordsOf } from './search-words.ts';
@@ -42,8 +42,8 @@ test('search fold: the same word or number from an Arabic, a Persian and an Urdu
   assert.notEqual(foldForSearch('گل'), foldForSearch('کل'));
 });
 
-test('search fold: folding twice is folding once', () => {
-  fc.assert(
+test('search fold: folding twice is folding once', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary', maxLength: 40 }), (text) => {
       const once = foldForSearch(text);
       assert.equal(foldForSearch(once), once);
@@ -51,10 +51,10 @@ test('search fold: folding twice is folding once', () => {
   );
 });
 
-test('search fold: whatever stands around it: a text that is there is found', () => {
+test('search fold: whatever stands around it: a text that is there is found', async () => {
   const unit = fc.constantFrom('a', ' ', '\n', '東', '。', '，', 'é', '´', '\u200b', '\u0301', '"', '가', 'ﬁ', '\0');
   const text = fc.string({ unit, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, text, (before, wanted, after) => {
       const needle = foldForSearch(wanted);
       const folded = foldForSearch(before + wanted + after);
@@ -96,8 +96,8 @@ const letters = fc.constantFrom(
 );
 const shortText = fc.string({ unit: letters, maxLength: 12 });
 
-test('search words: a search text within one word: in the text exactly if a word contains it', () => {
-  fc.assert(
+test('search words: a search text within one word: in the text exactly if a word contains it', async () => {
+  await fc.assert(
     fc.property(shortText, fc.string({ unit: letters, minLength: 1, maxLength: 3 }), (text, wanted) => {
       const [folded, needle] = [foldForSearch(text), foldForSearch(wanted)];
       if (!searchPieces(needle).isOneWord) return;
@@ -118,12 +118,12 @@ test('search words: hostile text: the time stays linear', () => {
   });
 });
 
-test('search words: words of about the longest length, anywhere in plain text: just those beyond it are cut', () => {
+test('search words: words of about the longest length, anywhere in plain text: just those beyond it are cut', async () => {
   const lengths = fc.array(
     fc.oneof(fc.nat(5), fc.integer({ min: MAX_WORD_CHARACTERS - 4, max: MAX_WORD_CHARACTERS + 4 })),
     { maxLength: 8 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(lengths, fc.constantFrom(' ', '\0', '--'), (each, between) => {
       const folded = each.map((length) => 'x'.repeat(length)).join(between);
       const kept = each.filter((length) => length > 0).map((length) => Math.min(length, MAX_WORD_CHARACTERS));

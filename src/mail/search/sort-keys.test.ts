@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_SORT_KEY_CHARACTERS, MAX_THREAD_REFERENCES } from '../limits.ts';
 import { parseMessage } from '../message/mime.ts';
 import { assertLinear } from '../testing/linear.ts';
@@ -21,7 +21,7 @@ function slowBaseSubject(subject: string): string {
   let text = subject.replace(/[ \t]+/g, ' ');
   for (;;) {
     text = text.replace(/(?:\(FWD\)| )*$/, '');
-    for (let before = ''; before !== text; ) {
+    for (let before = ''; before !== text;) {
       before = text;
       text = text.replace(/^(?:(?:\[[^[\]]*\] *)*(?:RE|FWD?) *(?:\[[^[\]]*\] *)?:| )/, '');
       text = text.replace(/^\[[^[\]]*\] *(?=[^ ])/, '');
@@ -31,10 +31,10 @@ function slowBaseSubject(subject: string): string {
   }
 }
 
-test('base subject: any mixture of marks: as the steps of the RFC give it', () => {
+test('base subject: any mixture of marks: as the steps of the RFC give it', async () => {
   const words = fc.constantFrom('RE', 'RE:', 'FW', 'D', ':', ' ', '\t', '[', ']', '[A]', '[FWD:', '(FWD)', 'X');
   const subjects = fc.array(words, { maxLength: 12 }).map((each) => each.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(subjects, (subject) => baseSubject(subject).text === slowBaseSubject(subject)),
     { seed: SEED, numRuns: 5_000 },
   );
@@ -83,7 +83,7 @@ test('sort keys: a References field of brackets: linear', () => {
   }
 });
 
-test('sort keys: any bytes in the fields: a whole number, and short texts that are well formed', () => {
+test('sort keys: any bytes in the fields: a whole number, and short texts that are well formed', async () => {
   const pieces = [
     '<',
     '>',
@@ -103,7 +103,7 @@ test('sort keys: any bytes in the fields: a whole number, and short texts that a
   const isGood = ({ number, texts }: MessageKey): boolean =>
     Number.isSafeInteger(number) &&
     texts.every((text) => text !== '' && text.length <= MAX_SORT_KEY_CHARACTERS && text.isWellFormed());
-  fc.assert(
+  await fc.assert(
     fc.property(values, (value) => {
       const header = fields.map((name) => `${name}: ${value.join('')}`).join('\r\n');
       return NAMES.every((name) => isGood(keyOf(name, header)));

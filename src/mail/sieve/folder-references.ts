@@ -99,7 +99,7 @@ export function quotedString(text: string): string {
 function statementsOf(script: string): readonly Statement[] {
   const statements: Statement[] = [];
   let depth = 0;
-  for (const tokens = new Tokens(script); tokens.next.kind !== 'end'; ) {
+  for (const tokens = new Tokens(script); tokens.next.kind !== 'end';) {
     const token = tokens.take();
     if (token.kind === 'word') statements.push({ name: token.text, isTopLevel: depth === 0, tokens: [] });
     else if (token.kind !== 'mark') statements.at(-1)?.tokens.push(token);

@@ -45,7 +45,7 @@ export class PatternMachine {
     const text = this.#text;
     let best: { readonly way: MatchThread; readonly end: number } | undefined;
     let ways: MatchThread[] = [];
-    for (let position = 0; position <= text.length; ) {
+    for (let position = 0; position <= text.length;) {
       const mayBegin = best === undefined && (position === 0 || !isAnchored);
       if (mayBegin) this.#add(ways, { at: 0, start: position, saved: undefined }, position);
       else if (ways.length === 0) break;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../../base/async/turns.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { assertLinear } from '../testing/linear.ts';
@@ -127,7 +127,7 @@ test('sieve: patterns that are made to be slow: cost steps in proportion to the 
   assert.throws(() => linesOf(`if address [${'"to", '.repeat(5)}"to"] "x" { stop; }`, {}, wide), /takes too long/);
 });
 
-test('sieve: any regular expression: matches where RegExp does, and no less than it', () => {
+test('sieve: any regular expression: matches where RegExp does, and no less than it', async () => {
   const { pattern } = fc.letrec<{ pattern: string; atom: string }>((tie) => ({
     atom: fc.oneof(
       { maxDepth: 3 },
@@ -146,16 +146,16 @@ test('sieve: any regular expression: matches where RegExp does, and no less than
     const [ours, theirs] = [match('regex', key, value)?.groups?.[0], new RegExp(key, 'v').exec(value)?.[0]];
     return theirs === undefined ? ours === undefined : ours?.startsWith(theirs) === true;
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 });
 });
 
-test('sieve: any wildcards: match and fill their variables as the shortest RegExp does', () => {
+test('sieve: any wildcards: match and fill their variables as the shortest RegExp does', async () => {
   const of = (...units: string[]) => fc.string({ unit: fc.constantFrom(...units), maxLength: 7 });
   const property = fc.property(of('a', 'b', '*', '?'), of('a', 'b', '😀', '\n'), (key, value) => {
     const theirs = new RegExp(`^${key.replaceAll('?', '(.)').replaceAll('*', '(.*?)')}$`, 'su').exec(value);
     assert.deepEqual(match('matches', key, value)?.groups?.slice(0, theirs?.length), theirs ? [...theirs] : undefined);
   });
-  fc.assert(property, { seed: 1, numRuns: 2_000 });
+  await fc.assert(property, { seed: 1, numRuns: 2_000 });
 });
 
 test('sieve: scripts with bytes changed, dropped or doubled: run, or fail with a line', () => {

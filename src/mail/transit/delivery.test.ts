@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isProblem } from '../../base/problem.ts';
 import {
   type Delivery,
@@ -44,8 +44,8 @@ const results: fc.Arbitrary<DeliveryResult> = fc.oneof(
   ),
 );
 
-test('delivery: whatever is encoded is decoded again', () => {
-  fc.assert(
+test('delivery: whatever is encoded is decoded again', async () => {
+  await fc.assert(
     fc.property(deliveries, (delivery) => {
       const encoded = encodeDelivery(delivery);
       assert.deepEqual(decodeDelivery(encoded), delivery);
@@ -55,16 +55,16 @@ test('delivery: whatever is encoded is decoded again', () => {
   );
 });
 
-test('delivery: results survive the way back', () => {
-  fc.assert(
+test('delivery: results survive the way back', async () => {
+  await fc.assert(
     fc.property(fc.array(results, { maxLength: 30 }), (list) => {
       assert.deepEqual(decodeDeliveryResults(encodeDeliveryResults(list)), list);
     }),
   );
 });
 
-test('delivery: cut, extended or changed bytes: decoded or refused as malformed, never anything else', () => {
-  fc.assert(
+test('delivery: cut, extended or changed bytes: decoded or refused as malformed, never anything else', async () => {
+  await fc.assert(
     fc.property(
       deliveries,
       fc.nat(),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_TRACE_HEADER_BYTES } from '../limits.ts';
 import { headerText, parseHeader } from '../message/header/header.ts';
 import { behindTraceHeader, printTraceHeader, traceFields } from './trace-header.ts';
@@ -28,11 +28,11 @@ test('trace header: the null sender, and a delivery of which nothing is known: a
   assert.equal(printTraceHeader(fields, MESSAGE).toString(), 'Return-Path: <>\r\nDelivered-To: b@c.test\r\n');
 });
 
-test('trace header: whatever strangers say: each field is one field, its value comes back, and lines are lawful', () => {
+test('trace header: whatever strangers say: each field is one field, its value comes back, and lines are lawful', async () => {
   const word = fc.string({
     unit: fc.constantFrom('a', ' ', '\r', '\n', '\t', '\0', ':', 'ü', '\u2028', '\ud800', '\r\nX: y'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(word, word, fc.string({ unit: 'binary', maxLength: 3_000 }), (sender, recipient, text) => {
       const fields = traceFields({ sender, recipient, received: `from ${text}` });
       const printed = printTraceHeader(fields, MESSAGE);

@@ -107,7 +107,7 @@ function folded(field: string): string {
   if (field.length <= LINE_CHARACTERS) return field;
   let text = '';
   let lineStart = 0;
-  for (let space = field.indexOf(' ', field.indexOf(' ') + 1); space !== -1; ) {
+  for (let space = field.indexOf(' ', field.indexOf(' ') + 1); space !== -1;) {
     const next = field.indexOf(' ', space + 1);
     const wordEnd = next === -1 ? field.length : next;
     // An empty word is a second space. A line of only spaces would be mistaken for the end of the header.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../../base/async/turns.ts';
 import { sampled } from '../../base/testing/sample.ts';
 import { parseHeader } from '../message/header/header.ts';
@@ -12,7 +12,7 @@ function testerOf(header: string): ContentTester {
   return new ContentTester({ bytes, sizeBytes: bytes.length, root: parseMessage(bytes).root }, parseHeader(bytes));
 }
 
-test('content tests: any words and patterns: the shortcut never discards a match', () => {
+test('content tests: any words and patterns: the shortcut never discards a match', async () => {
   const made = (maxLength: number, ...units: string[]) =>
     fc.string({ unit: fc.constantFrom(...units), minLength: 1, maxLength });
   const letters = ['a', 'A', 'b', ' ', '-', 'Σ', 'ａ', '\u0301', '\u200b'];
@@ -26,7 +26,7 @@ test('content tests: any words and patterns: the shortcut never discards a match
       assert.equal(runToEnd(tester.passes(each)), false);
     }
   });
-  fc.assert(property, { numRuns: sampled(2_000) });
+  await fc.assert(property, { numRuns: sampled(2_000) });
   assert.equal(seen.size, 2);
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import iconv from 'iconv-lite';
 import PostalMime from 'postal-mime';
 import { piecesOf, wholeOf } from '../../base/pieces.ts';
@@ -180,7 +180,7 @@ test('undo: real mail that two hubs have edited: only the fields that rules have
 
 test('splices: any range: it reads like the edited buffer', async () => {
   const bytes = fc.uint8Array().map((each) => Buffer.from(each));
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.tuple(bytes, bytes, bytes, bytes),
     fc.nat(30),
     fc.nat(30),

@@ -49,7 +49,7 @@ export function* changedPages(
   sinceModseq: number,
   afterUid = 0,
 ): Generator<readonly MessageRow[]> {
-  for (let last: number | undefined = afterUid; last !== undefined; ) {
+  for (let last: number | undefined = afterUid; last !== undefined;) {
     const rows = messages.changed(folderId, { afterUid: last, sinceModseq }, accountLimits.pageRows);
     yield rows;
     last = rows.length < accountLimits.pageRows ? undefined : rows.at(-1)?.uid;

@@ -14,7 +14,7 @@ export const deletedItemHandlers: readonly CopyHandler[] = [
     const { id } = mailboxAt(store, address);
     const listed: ResponseOf<typeof messageMethods.deletedItems>[number][] = [];
     // Callers take a short list for a whole one, so the items that are not shown must not count.
-    for (let after: DeletedItem | undefined; listed.length < limit; ) {
+    for (let after: DeletedItem | undefined; listed.length < limit;) {
       const items = store.deletedItems.list(id, limit - listed.length, source === 'self-service', after);
       after = items.at(-1);
       if (after === undefined) break;

@@ -93,7 +93,7 @@ test('many mailboxes: page after page: all in the order of their addresses, with
   await store.recipients.createGroup({ address: 'user0500a@example.test', displayName: '' }, []);
   await store.recipients.remove(1);
   const listed = [];
-  for (let after: string | null = ''; after !== null; ) {
+  for (let after: string | null = ''; after !== null;) {
     const request: { after: string; limit: number; isBrief: boolean } = { after, limit: 300, isBrief: false };
     const page = await ask(recipientMethods.mailboxPage, request);
     assert.equal(page.total, COUNT - 1);

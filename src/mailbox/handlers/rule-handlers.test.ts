@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HOUR_MS } from '../../base/units.ts';
 import { call } from '../../base/wire/method.ts';
 import { ruleMethods } from '../../copy-api/mailboxes/rule-methods.ts';
@@ -66,7 +66,7 @@ test('simple rules: what cannot work: is refused when it is set', async () => {
   assert.deepEqual(world.store.scripts.of(idOf(world, ANNA)), []);
 });
 
-test('simple rules: any words in a note or a rule: stay words, and come back as they were', () => {
+test('simple rules: any words in a note or a rule: stay words, and come back as they were', async () => {
   const words = fc.string({
     unit: fc.constantFrom('"', '\\', ';', '\r\n', '.', `\${a}`, '#', '}', 'ü', 'discard'),
     minLength: 1,
@@ -80,7 +80,7 @@ test('simple rules: any words in a note or a rule: stay words, and come back as 
     const { vacation, filings } = tryScript(scripts[0]?.text ?? '', Buffer.from('Subject: x\r\n\r\n'));
     assert.deepEqual([vacation?.reason, filings.map(({ folder }) => folder)], [text, ['Kept']]);
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test('simple rules: somebody edits our script: it is his from then on, and is not overwritten', () => {

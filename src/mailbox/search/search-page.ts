@@ -74,7 +74,7 @@ export class SearchPage {
   }
 
   *#items(mailboxId: number, folderId: number, afterUid: number): Generator<Item> {
-    for (let after: number | undefined = afterUid; after !== undefined; ) {
+    for (let after: number | undefined = afterUid; after !== undefined;) {
       const items = this.#discovery.items(mailboxId, folderId, after, limits.rowsPerRead);
       yield* items;
       after = items[limits.rowsPerRead - 1]?.uid;

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hostFiles } from '../config/cluster-files.ts';
 import { sealSetting } from '../config/sealed-setting.ts';
 import { listenOnLoopback } from '../http-client/testing/tunnel-proxy.ts';
@@ -69,8 +69,8 @@ test('credentials file: as editors save it: gives the same; without the profile:
   assert.throws(() => withCurrentCredentials({ to }, { file: `${file}.no`, profile: 'other' }), /ENOENT/);
 });
 
-test('credentials file: any text before the section: does not change its values', () => {
-  fc.assert(
+test('credentials file: any text before the section: does not change its values', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       assert.equal(valuesOfProfile(`${text}\n${FILE}`, 'default').get('aws_session_token'), 'next/token==');
     }),

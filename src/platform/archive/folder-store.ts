@@ -219,7 +219,7 @@ async function unless(codes: readonly string[], work: Promise<unknown>): Promise
 async function writeSynced(path: string, bytes: Uint8Array, goOn: ContinueWork): Promise<void> {
   const file = await open(path, 'wx', 0o600);
   try {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       goOn();
       at += (await file.write(bytes, at, Math.min(FILE_PIECE_BYTES, bytes.length - at))).bytesWritten;
     }
@@ -236,7 +236,7 @@ async function readWhole(path: string, goOn: ContinueWork): Promise<Uint8Array> 
     const { size } = await file.stat();
     if (size > MAX_OBJECT_BYTES) throw new Error(`the file has ${size} bytes, more than any object`);
     const bytes = Buffer.allocUnsafeSlow(size);
-    for (let at = 0; at < size; ) {
+    for (let at = 0; at < size;) {
       goOn();
       const { bytesRead } = await file.read(bytes, at, Math.min(FILE_PIECE_BYTES, size - at), at);
       if (bytesRead === 0) throw new Error(`the file ends after ${at} of its ${size} bytes`);

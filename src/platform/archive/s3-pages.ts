@@ -34,7 +34,7 @@ export async function* pagesOf(
   query: Query,
 ): AsyncIterable<XmlElement> {
   const seen = new Set<string>();
-  for (let markers = {}, emptyPages = 0; ; ) {
+  for (let markers = {}, emptyPages = 0; ;) {
     const paged = { ...kind.query, ...query, ...markers };
     const reply = await bucket.send({ action, method: 'GET', query: paged, xmlRoot: kind.root });
     const page = reply.status === 200 ? readXml(reply.body, kind.root) : undefined;

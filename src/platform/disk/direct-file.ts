@@ -42,7 +42,7 @@ export class DirectFile {
   }
 
   write(blocks: Uint8Array, position: number): void {
-    for (let written = 0; written < blocks.length; ) {
+    for (let written = 0; written < blocks.length;) {
       try {
         written += writeSync(this.#descriptor, blocks, written, blocks.length - written, position + written);
       } catch (error) {

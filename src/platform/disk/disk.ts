@@ -157,7 +157,7 @@ export class FileSystemDisk implements Disk {
 }
 
 async function writeAll(file: FileHandle, position: number, bytes: Uint8Array): Promise<void> {
-  for (let written = 0; written < bytes.length; ) {
+  for (let written = 0; written < bytes.length;) {
     written += (await file.write(bytes, written, bytes.length - written, position + written)).bytesWritten;
   }
 }

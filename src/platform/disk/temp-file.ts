@@ -95,7 +95,7 @@ function fileOf(handle: FileHandle, all: AllFiles): TempFile {
 
 async function writeAll(handle: FileHandle, chunks: readonly Buffer[], position: number): Promise<void> {
   const left = [...chunks];
-  for (let at = position; left.length > 0; ) {
+  for (let at = position; left.length > 0;) {
     const { bytesWritten } = await handle.writev(left, at);
     at += bytesWritten;
     dropFirst(left, bytesWritten);
@@ -112,7 +112,7 @@ function dropFirst(chunks: Buffer[], bytes: number): void {
 }
 
 async function fill(handle: FileHandle, offset: number, bytes: Buffer): Promise<Buffer> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const { bytesRead } = await handle.read(bytes, at, bytes.length - at, offset + at);
     if (bytesRead === 0) throw new Error(`the file ends at ${offset + at} of ${offset + bytes.length} bytes`);
     at += bytesRead;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseProxyHeader } from './proxy-header.ts';
 
 const START = '0d0a0d0a000d0a515549540a';
@@ -18,7 +18,7 @@ const headers = fc
     return { bytes, client: { address, port } };
   });
 
-test('proxy header: either version, cut anywhere and with anything behind it: the client, and its exact size', () => {
+test('proxy header: either version, cut anywhere and with anything behind it: the client, and its exact size', async () => {
   const property = fc.property(headers, fc.uint8Array(), ({ bytes, client }, rest) => {
     for (let size = 0; size < bytes.length; size++)
       assert.equal(parseProxyHeader(bytes.subarray(0, size)).kind, 'incomplete');
@@ -28,17 +28,17 @@ test('proxy header: either version, cut anywhere and with anything behind it: th
       client,
     });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-test('proxy header: with any bytes changed: it never throws, and never takes more than has come', () => {
+test('proxy header: with any bytes changed: it never throws, and never takes more than has come', async () => {
   const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 });
   const property = fc.property(headers, changes, ({ bytes }, changed) => {
     for (const [index, value] of changed) bytes[index % bytes.length] = value;
     const header = parseProxyHeader(bytes);
     assert.ok(header.kind !== 'whole' || header.sizeBytes <= bytes.length);
   });
-  fc.assert(property, { seed: 1, numRuns: 3_000 });
+  await fc.assert(property, { seed: 1, numRuns: 3_000 });
 });
 
 test('proxy header: an IPv6 client has the spelling of a socket; a check of the balancer has no client', () => {

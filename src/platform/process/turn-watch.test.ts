@@ -55,7 +55,7 @@ test('turn watch: one turn works and a longer one waits: the processor time is t
   const watch = startWatch(context);
   for (let count = 0; count < 3; count++) await turn();
   const before = process.threadCpuUsage();
-  for (let used = { user: 0, system: 0 }; used.user + used.system < 30_000; ) used = process.threadCpuUsage(before);
+  for (let used = { user: 0, system: 0 }; used.user + used.system < 30_000;) used = process.threadCpuUsage(before);
   for (let count = 0; count < 3; count++) await turn();
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400);
   for (let count = 0; count < 3; count++) await turn();

@@ -53,7 +53,7 @@ export class AttachmentCrawler {
 
   async #run(): Promise<void> {
     this.#isRunning = true;
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       try {
         isBusy = this.#next() !== undefined;
         // The pause is longer than that of the copies that wait for the lock.
@@ -79,7 +79,7 @@ export class AttachmentCrawler {
     this.#extractor = extractor;
     const turnEndMs = clock.monotonicMs() + TURN_MS;
     try {
-      for (let endMs = turnEndMs; clock.monotonicMs() < endMs && !this.#isStopped; ) {
+      for (let endMs = turnEndMs; clock.monotonicMs() < endMs && !this.#isStopped;) {
         const next = this.#next();
         if (next === undefined) await this.#pause(POLL_MS);
         if (next === undefined) continue;

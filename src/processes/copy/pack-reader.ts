@@ -62,7 +62,7 @@ export class PackReader {
       return (start < last ? unlessDamaged(() => frames.read(place, start, last)) : undefined) ?? Buffer.alloc(0);
     };
     return unlessDamaged(() => {
-      for (let at = 0; at < place.sizeBytes; ) at = frames.verifyAt(place, at);
+      for (let at = 0; at < place.sizeBytes;) at = frames.verifyAt(place, at);
       return { length: place.sizeBytes, subarray };
     });
   }
@@ -109,7 +109,7 @@ function unlessDamaged<T>(read: () => T): T | undefined {
 
 /** Reads into `memory`, and returns the part that the file could fill. */
 function filled(descriptor: number, position: number, memory: Buffer): Buffer {
-  for (let at = 0; at < memory.length; ) {
+  for (let at = 0; at < memory.length;) {
     const count = readSync(descriptor, memory, at, memory.length - at, position + at);
     if (count === 0) return memory.subarray(0, at);
     at += count;

@@ -52,7 +52,7 @@ export async function findFork(sending: Sending): Promise<Fork> {
   const startLsn = steps[0]?.batch.afterLsn ?? 0;
   const before = epochEnds.findLast(({ firstLsn }) => firstLsn <= startLsn);
   let behindLsn = Math.min(startLsn, before?.lastLsn ?? startLsn);
-  for (let [low, high] = [0, steps.length]; low < high; ) {
+  for (let [low, high] = [0, steps.length]; low < high;) {
     const middle = (low + high) >>> 1;
     const lsn = await lastSharedOf(sending, steps[middle] as BranchStep);
     if (lsn === undefined) high = middle;

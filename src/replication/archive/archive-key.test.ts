@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SeededRandom } from '../../base/random.ts';
 import { keyFileText, newKey, parseKeyFile } from './archive-key.ts';
 
@@ -31,8 +31,8 @@ test('key file: one digit mistyped, or one missing: is refused with the cause', 
   }
 });
 
-test('key file: any other bytes: are refused', () => {
-  fc.assert(
+test('key file: any other bytes: are refused', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) =>
       assert.throws(() => parseKeyFile(Buffer.from(bytes), 'key'), { code: 'ArchiveKeyInvalid' }),
     ),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { epochOf, formatLsn, makeLsn, numberOf } from '../../base/lsn.ts';
 import { planTo, planUpTo, type RestorePlan, sharedEnd } from './lineage.ts';
 import type { Base, Batch } from './stream.ts';
@@ -33,13 +33,13 @@ test('lineage: a batch is lost: the restore ends before it, unless a base lies b
   assert.equal(told(planUpTo({ bases: [base(at('1:15'), at('1:10'))], batches }, at('2:3'))), undefined);
 });
 
-test('lineage: any branches, overlaps and losses: a plan has exactly the records before its end, and is found if they are there', () => {
+test('lineage: any branches, overlaps and losses: a plan has exactly the records before its end, and is found if they are there', async () => {
   const epochs = fc.array(fc.record({ from: fc.nat(), length: fc.integer({ min: 1, max: 6 }) }), {
     minLength: 1,
     maxLength: 4,
   });
   const cuts = fc.array(fc.tuple(fc.nat(), fc.nat(5)), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(epochs, cuts, fc.nat(), (shapes, sent, wanted) => {
       const before = new Map<number, number>();
       for (const [index, { from, length }] of shapes.entries()) {

@@ -33,7 +33,7 @@ export function planTo({ bases, batches }: Contents, lsn: number): RestorePlan |
 
 /** Plans a restore to `lsn`, or else to the latest earlier record that can be restored. */
 export function planUpTo({ bases, batches }: Contents, lsn: number): RestorePlan | undefined {
-  for (let [count, headLsn] = [batches.length, lsn]; ; ) {
+  for (let [count, headLsn] = [batches.length, lsn]; ;) {
     const { steps, unseen } = walkBack(batches, count, headLsn);
     const plan = planAlong(bases, steps);
     const beforeGap = batches[unseen - 1];
@@ -45,7 +45,7 @@ export function planUpTo({ bases, batches }: Contents, lsn: number): RestorePlan
 /** Walks back from the highest record up to `lsn`. At a gap it continues with the preceding batch. */
 export function stepsAcrossGaps(batches: readonly Batch[], lsn: number): Step[] {
   let found: Step[] = [];
-  for (let [count, headLsn] = [batches.length, lsn]; ; ) {
+  for (let [count, headLsn] = [batches.length, lsn]; ;) {
     const { steps, unseen } = walkBack(batches, count, headLsn);
     found = [...steps, ...found];
     const beforeGap = batches[unseen - 1];
@@ -57,7 +57,7 @@ export function stepsAcrossGaps(batches: readonly Batch[], lsn: number): Step[] 
 /** Walks back from `headLsn` through the first `count` batches, up to a gap. `unseen` batches end before that gap. */
 function walkBack(batches: readonly Batch[], count: number, headLsn: number): { steps: Step[]; unseen: number } {
   const steps: Step[] = [];
-  for (let [unseen, lsn] = [count, headLsn]; ; ) {
+  for (let [unseen, lsn] = [count, headLsn]; ;) {
     let longest: Batch | undefined;
     for (let batch = batches[unseen - 1]; batch !== undefined && batch.lastLsn >= lsn; batch = batches[--unseen - 1]) {
       if (holds(batch.afterLsn, batch.lastLsn, lsn) && batch.afterLsn < (longest?.afterLsn ?? lsn)) longest = batch;

@@ -326,7 +326,7 @@ export class LogSender {
    * needs.
    */
   async sendAgain(afterLsn: number, throughLsn: number): Promise<void> {
-    for (let lsn: number | undefined = afterLsn; lsn !== undefined && lsn < throughLsn; )
+    for (let lsn: number | undefined = afterLsn; lsn !== undefined && lsn < throughLsn;)
       lsn = (await this.#send(lsn, throughLsn))?.lastLsn;
   }
 

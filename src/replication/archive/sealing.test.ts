@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SeededRandom } from '../../base/random.ts';
 import { keyedHash, SALT_BYTES, seal, unseal } from './sealing.ts';
 
@@ -9,8 +9,8 @@ const [KEY, OTHER_KEY, SALT] = [random.bytes(32), random.bytes(32), random.bytes
 const TEXT = Buffer.from('Subject: the figures for March\r\n\r\n'.repeat(20));
 const opened = (sealed: Buffer, name = 'a/b', key = KEY): Buffer => unseal(key, name, sealed, 'the place');
 
-test('sealing: any bytes: come back the same', () => {
-  fc.assert(
+test('sealing: any bytes: come back the same', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 5_000 }), (bytes) => opened(seal(KEY, 'a/b', SALT, bytes)).equals(bytes)),
   );
 });

@@ -72,7 +72,7 @@ export function decodeManifest(bytes: Buffer, place: string): BackupManifest {
 /** The full backup that `last` goes back to, and everything between, oldest first; undefined when a link is missing. */
 export function chainTo(last: BackupManifest, all: readonly BackupManifest[]): readonly BackupManifest[] | undefined {
   const chain = [last];
-  for (let first = last; first.baseId !== null; ) {
+  for (let first = last; first.baseId !== null;) {
     const base = all.find(({ id, signature }) => id === first.baseId && signature === first.signature);
     if (base === undefined || base.endLsn !== first.startLsn || chain.length > all.length) return undefined;
     chain.unshift(base);

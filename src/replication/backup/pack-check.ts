@@ -26,7 +26,7 @@ export class PackCheck {
 
   /** Checks the next bytes of the pack. Problem('BackupSourceDamaged') */
   add(chunk: Buffer): void {
-    for (let at = 0; at < chunk.length; )
+    for (let at = 0; at < chunk.length;)
       at += this.#entry === undefined ? this.#addHead(chunk, at) : this.#addBody(this.#entry.check, chunk.subarray(at));
     this.#position += chunk.length;
   }

@@ -4,7 +4,7 @@ import { Problem } from '../../base/problem.ts';
 /** Splits at the lengths that the frames declare. The log checks whether they are valid records. */
 export function splitFrames(frames: Buffer): Buffer[] {
   const result: Buffer[] = [];
-  for (let position = 0; position < frames.length; ) {
+  for (let position = 0; position < frames.length;) {
     const length = frames.length - position >= 4 ? Math.ceil(frames.readUInt32LE(position) / 8) * 8 : 0;
     if (length < 8 || position + length > frames.length) {
       throw new Problem(

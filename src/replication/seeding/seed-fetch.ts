@@ -95,7 +95,7 @@ export class SeedFetch {
 
   /** Resolves when the seed is in place. Problem('Unreachable' | 'SeedDamaged' | …): nothing was replaced. */
   async run(): Promise<void> {
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       const before = this.report.fetchedBytes;
       try {
         return await this.#attempt();

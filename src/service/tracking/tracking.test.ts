@@ -3,7 +3,7 @@ import { appendFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { adminLimits } from '../../admin/limits.ts';
 import type { TrackingQuery } from '../../admin/mailflow/tracking-methods.ts';
 import { AgeLedger } from '../../base/age-ledger.ts';
@@ -56,9 +56,9 @@ test('tracking log: subjects with markup, line ends and any script are found as 
   const { track, search } = newLog(t);
   const pieces = ['<b>', '"', '\\', '\r\n', '=SUM(', '.*', 'Ü', 'ü', 'Ж', 'ж', '😀', 'a', 'A', '\0', ']', 'ß'];
   const texts = (maxLength: number) => fc.string({ unit: fc.constantFrom(...pieces), minLength: 1, maxLength });
-  const subjects = fc.sample(texts(8), { seed: 1, numRuns: 300 });
+  const subjects = await fc.sample(texts(8), { seed: 1, numRuns: 300 });
   for (const subject of subjects) track('1', { subject });
-  for (const subject of fc.sample(texts(2), { seed: 2, numRuns: 100 })) {
+  for (const subject of await fc.sample(texts(2), { seed: 2, numRuns: 100 })) {
     const expected = subjects.filter((each) => each.toLowerCase().includes(subject.toLowerCase()));
     assert.deepEqual((await search({ subject })).events.map((each) => each.subject).reverse(), expected, subject);
   }

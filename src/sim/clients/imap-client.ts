@@ -18,8 +18,7 @@ const CONNECT_TIMEOUT_MS = 1_000;
 
 /** `not-done`: the operation certainly had no effect. */
 export type SessionResponse<T = unknown> =
-  | { readonly kind: 'answered'; readonly value: T }
-  | { readonly kind: 'not-done' | 'unknown' };
+  { readonly kind: 'answered'; readonly value: T } | { readonly kind: 'not-done' | 'unknown' };
 
 export interface MailProgramOptions {
   readonly network: Network;

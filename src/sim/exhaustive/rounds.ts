@@ -56,8 +56,7 @@ export type DecideCall = (
 
 /** How a call ended. `value` is the register's value, if the outcome has a document. */
 export type Outcome =
-  | { readonly kind: 'changed' | 'unchanged'; readonly value: number }
-  | { readonly kind: 'unknown' | 'unavailable' };
+  { readonly kind: 'changed' | 'unchanged'; readonly value: number } | { readonly kind: 'unknown' | 'unavailable' };
 
 export interface Machine {
   readonly values: ValueTree;

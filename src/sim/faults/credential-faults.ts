@@ -103,7 +103,7 @@ export const credentialFaults = {
     const replace = async (times: number): Promise<void> => {
       const counts = (): boolean => cluster.group !== undefined && countingLog(cluster.group) !== undefined;
       await cluster.until(counts, WAIT_GRACES * timing.graceMs);
-      for (let left = times; left > 0 && (await command.run()); ) left--;
+      for (let left = times; left > 0 && (await command.run());) left--;
     };
     replace(1 + random.below(MOST_REPLACEMENTS)).catch((error: unknown) => cluster.unhandled(error));
     return () => {

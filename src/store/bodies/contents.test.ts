@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { present } from '../../base/assert.ts';
 import { crc32 } from '../../base/checksum.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
@@ -32,10 +32,10 @@ function stored(fields: Buffer, body: Buffer): { contents: Contents; packs: Pack
   return { contents: new Contents(bodyRow, head), packs };
 }
 
-test('contents: any head and body: every range, the size and the checksum are those of both as one', () => {
+test('contents: any head and body: every range, the size and the checksum are those of both as one', async () => {
   const bytes = fc.uint8Array({ maxLength: 60 }).map((array) => Buffer.from(array));
   const at = fc.nat({ max: 130 });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bytes, fc.array(fc.tuple(at, at), { maxLength: 20 }), (fields, body, ranges) => {
       const { contents, packs } = stored(fields, body);
       const whole = Buffer.concat([fields, body]);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { constants, zstdCompressSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../../base/async/turns.ts';
 import { crc32 } from '../../base/checksum.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -48,14 +48,14 @@ function assertNeverWrong(place: BodyPlace, entry: Buffer, bytes: Buffer, [start
 
 const MIXED = Buffer.from(`${'a'.repeat(200)}${denseText(1, 130)}${'b'.repeat(77)}`);
 
-test('frames: any message, frame size, range and chunk size: the same bytes come back', () => {
+test('frames: any message, frame size, range and chunk size: the same bytes come back', async () => {
   const run = fc.oneof(
     fc.uint8Array({ minLength: 1, maxLength: 300, size: 'max' }),
     fc.integer({ min: 1, max: 900 }).map((length) => Buffer.alloc(length, 'text ')),
   );
   const message = fc.array(run, { minLength: 1, maxLength: 5 }).map((runs) => Buffer.concat(runs));
   const size = fc.integer({ min: 30, max: 1_500 });
-  fc.assert(
+  await fc.assert(
     fc.property(message, size, size, fc.nat(), fc.nat(), (bytes, frameBytes, chunkBytes, from, length) => {
       const { place, entry } = entryOf(bytes, frameBytes);
       assert.deepEqual(runToEnd(decodeEntry(place, entry)), bytes);
@@ -137,8 +137,8 @@ test('zstd: text is compressed, also in base64, and base64 of random bytes is no
     assert.equal(compressIfWorthwhile(Buffer.from(inLines(denseText(1, length)))), undefined);
 });
 
-test('places: any position and length of frames: fit into one column', () => {
-  fc.assert(
+test('places: any position and length of frames: fit into one column', async () => {
+  await fc.assert(
     fc.property(fc.nat(2 ** 30 - 1), fc.nat(2 ** 23 - 1), (position, units) => {
       const place = { bodyId: 1, pack: 2, position, sizeBytes: 3, crc32: 4, framedBytes: units * 8 };
       assert.deepEqual(placeOf([1, 2, positionColumn(place), 3, 4]), place);

@@ -137,7 +137,7 @@ test('packs: a long body from before the start: it is checked a piece at a time,
   const place = new Packs(device).append(emptyTally(), 1, body);
   const stepsOf = (packs: Packs): number => {
     let steps = 1;
-    for (const check = { checksums: [], whole: 0 }; packs.checkNextPiece(place, check); ) steps += 1;
+    for (const check = { checksums: [], whole: 0 }; packs.checkNextPiece(place, check);) steps += 1;
     return steps;
   };
   const packs = new Packs(device);

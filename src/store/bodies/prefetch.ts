@@ -150,7 +150,7 @@ function partsOf(place: BodyPlace, entry: Buffer): Part[] | undefined {
   let rest = entry.subarray(PACK_HEAD_BYTES);
   if (!isFramed(place)) return crc32(rest) === place.crc32 ? [{ data: rest, logicalBytes: sizeBytes }] : undefined;
   const parts: Part[] = [];
-  for (let offset = 0; offset < sizeBytes; ) {
+  for (let offset = 0; offset < sizeBytes;) {
     const head = verifyFrame(place, offset, rest);
     if (head === undefined || head.logicalBytes === 0) return undefined;
     const { dataBytes, logicalBytes } = head;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../../base/async/turns.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { runJob } from '../../base/testing/run-job.ts';
@@ -125,7 +125,7 @@ const step = fc.record({
 });
 
 test('collection index: any mix of stored and unstored messages, also in an old backup: it equals the headers', async () => {
-  const property = fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 30 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), async (steps) => {
     const the = await story();
     for (const { kind, name, uid, number, isMarked } of steps) {
       const [store, event, revision] = [the.store(), eventOf(uid, number, isMarked), the.world.clock.nowMs + number];

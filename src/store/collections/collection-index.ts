@@ -161,7 +161,7 @@ export class CollectionIndex {
       }
       return;
     }
-    for (let after: number | undefined = afterUid; after !== undefined; ) {
+    for (let after: number | undefined = afterUid; after !== undefined;) {
       const { writes } = this.#rows;
       const page: ObjectEntry[] = this.#rows.page(this.folderId, after).filter((entry) => entry.messageUid < endUid);
       for (const entry of page)

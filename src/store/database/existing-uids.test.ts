@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { Queries } from '../queries.ts';
@@ -22,7 +22,7 @@ test('existing runs: few ranges and many: mean the same messages, in runs of nei
   const sets = fc
     .array(fc.integer({ min: 1, max: 420 }), { maxLength: 300, size: 'max' })
     .map((uids) => UidSet.of(uids));
-  fc.assert(
+  await fc.assert(
     fc.property(sets, (set) => {
       const runs = existingRuns(queries, inbox.id, set);
       assert.deepEqual(runs.flat(), set.select(all));
@@ -35,9 +35,9 @@ test('existing runs: few ranges and many: mean the same messages, in runs of nei
   );
 });
 
-test('slices: of any runs: have the limit, lose nothing and keep the order', () => {
+test('slices: of any runs: have the limit, lose nothing and keep the order', async () => {
   const runsArbitrary = fc.array(fc.array(fc.nat(), { minLength: 1, maxLength: 20 }), { maxLength: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(runsArbitrary, fc.integer({ min: 1, max: 12 }), (runs, limit) => {
       const slices = sliceRuns(runs, limit);
       assert.deepEqual(slices.flat(2), runs.flat());

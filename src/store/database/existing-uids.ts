@@ -25,7 +25,7 @@ export function sliceRuns(runs: readonly Neighbours[], limit: number): Neighbour
   let slice: Neighbours[] = [];
   let room = 0;
   for (const run of runs) {
-    for (let from = 0; from < run.length; ) {
+    for (let from = 0; from < run.length;) {
       if (room === 0) {
         slice = [];
         slices.push(slice);

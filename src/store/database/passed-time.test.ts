@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
 import {
   agedLsn,
@@ -14,12 +14,12 @@ import {
 
 const emptyTally = () => ({ removedFromMs: 0, removedToMs: 0 });
 
-test('passed time: any clock, any periods: what was removed within the age has a date that is known as recent', () => {
+test('passed time: any clock, any periods: what was removed within the age has a date that is known as recent', async () => {
   const step = fc.record({
     passedMs: fc.integer({ min: 0, max: 3 * DAY_MS }),
     dates: fc.array(fc.integer({ min: 1, max: 4e12 }), { maxLength: 3 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), fc.integer({ min: 0, max: 30 * DAY_MS }), (steps, ageMs) => {
       const tally = emptyTally();
       let periods: readonly Period[] = [];

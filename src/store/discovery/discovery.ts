@@ -114,7 +114,7 @@ export class Discovery {
   /** The folders with messages or deleted items, including folders that no longer exist. */
   *folderIds(mailboxId: number): Steps<number[]> {
     const ids = new Set<number>(JSON.parse(String(this.#sql.inUse().get(mailboxId)?.[0])));
-    for (let after: readonly number[] | undefined = [Number.MIN_SAFE_INTEGER, 0]; after !== undefined; ) {
+    for (let after: readonly number[] | undefined = [Number.MIN_SAFE_INTEGER, 0]; after !== undefined;) {
       const rows = this.#sql.folders().all(mailboxId, ...after) as unknown as readonly (readonly [number, number])[];
       for (const [, folderId] of rows) ids.add(folderId);
       after = rows.at(-1);

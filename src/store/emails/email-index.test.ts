@@ -63,7 +63,7 @@ class Follower {
 
   async check(truth: Map<string, unknown>, state: string, changes: (since: string) => Promise<Changes | undefined>) {
     if (this.#state === undefined) [this.#state, this.#cache] = [state, new Map(truth)];
-    for (let hasMore = true; hasMore; ) {
+    for (let hasMore = true; hasMore;) {
       const page: Changes | undefined = await changes(this.#state);
       assert.ok(page);
       assert.ok(page.created.length + page.updated.length + page.destroyed.length <= 2);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { present } from '../../base/assert.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
@@ -84,7 +84,7 @@ const CONVERSATION = ['a', 'b>a:a', 'c>b:b,a', 'd>c:c', 'e>d', 'f>e:d,e'];
 
 test('threads: replies that lack the first message, in any order and folder: are one thread at the first read', async () => {
   const orders = fc.shuffledSubarray([...CONVERSATION, 'x', 'y>z'], { minLength: 8 });
-  const property = fc.asyncProperty(orders, fc.nat(255), async (outlines, folderBits) => {
+  const property = fc.property(orders, fc.nat(255), async (outlines, folderBits) => {
     const world = await start();
     for (const [index, each] of outlines.entries())
       await add(world, each, folderBits & (1 << index) ? 'Sent' : 'INBOX');
@@ -95,7 +95,7 @@ test('threads: replies that lack the first message, in any order and folder: are
 
 test('threads: a client reads after each message: oldest or newest first gives one thread, and no order changes an id', async () => {
   const ordered = [CONVERSATION, CONVERSATION.toReversed()];
-  const property = fc.asyncProperty(fc.shuffledSubarray(CONVERSATION, { minLength: 6 }), async (outlines) => {
+  const property = fc.property(fc.shuffledSubarray(CONVERSATION, { minLength: 6 }), async (outlines) => {
     const world = await start();
     let known = {};
     for (const each of outlines) {

@@ -147,7 +147,7 @@ export class Threads {
     const index = PASSES.indexOf(pass);
     for (const { id, mailboxId, uidNext } of folders) {
       const progress = () => (this.#rows.value(mailboxId, progressKey(id)) ?? '0 0').split(' ').map(Number);
-      for (let isDue = true; isDue && (progress()[index] ?? 0) < uidNext - 1; ) {
+      for (let isDue = true; isDue && (progress()[index] ?? 0) < uidNext - 1;) {
         await pacer.step();
         isDue = await this.#change(mailboxId, (plan) => {
           // Another request is removing the rows, so progress recorded now would claim rows that no longer exist.
@@ -194,7 +194,7 @@ export class Threads {
 
   async #clear(mailboxId: number, pacer: Pacer): Promise<void> {
     let lastKey = '';
-    for (let isDue = true; isDue && this.#rows.state(mailboxId).phase === 'clearing'; ) {
+    for (let isDue = true; isDue && this.#rows.state(mailboxId).phase === 'clearing';) {
       await pacer.step();
       isDue = await this.#change(mailboxId, (plan) => {
         if (plan.state.phase !== 'clearing') return;

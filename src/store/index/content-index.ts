@@ -8,16 +8,7 @@
  * text of attached files. `unreadAttachment` ignores the query's text, and finds the messages with an unreadable file.
  */
 export type TextField =
-  | 'bcc'
-  | 'cc'
-  | 'from'
-  | 'to'
-  | 'subject'
-  | 'body'
-  | 'text'
-  | 'header'
-  | 'attachment'
-  | 'unreadAttachment';
+  'bcc' | 'cc' | 'from' | 'to' | 'subject' | 'body' | 'text' | 'header' | 'attachment' | 'unreadAttachment';
 
 /** A folder's id, or one body. The answers about a body treat it as the message with UID 1. */
 export type SearchScope = number | { readonly bodyId: number };

@@ -44,7 +44,7 @@ export class FolderLookup {
     const inIndex = this.#index.lookUp(queries);
     const inFormer = this.#former?.lookUp(queries);
     const pages: Page[] = [];
-    for (let afterUid: number | undefined = 0; afterUid !== undefined; ) {
+    for (let afterUid: number | undefined = 0; afterUid !== undefined;) {
       const { uids, bodyIds } = this.#pageAfter(scope, afterUid, uidNext);
       // A head has a higher id than the body that it refers to, so if the head is indexed, that body is too.
       const { lastBodyId } = this.#index;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../../base/async/turns.ts';
 import { sampled } from '../../base/testing/sample.ts';
 import { headerOf } from '../../mail/message/message-bytes.ts';
@@ -89,10 +89,10 @@ function assertAgreement(messages: readonly Buffer[], request: readonly TextKey[
   return decided;
 }
 
-test('search: any mails, any text: the index never says anything else than the mails themselves', () => {
+test('search: any mails, any text: the index never says anything else than the mails themselves', async () => {
   let decided = 0;
   const [someMails, someKeys] = [fc.array(mails, { minLength: 1, maxLength: 4 }), fc.array(keys, { maxLength: 6 })];
-  fc.assert(
+  await fc.assert(
     fc.property(someMails, someKeys, (messages, request) => {
       decided += assertAgreement(messages, request);
     }),
@@ -101,9 +101,9 @@ test('search: any mails, any text: the index never says anything else than the m
   assert.ok(decided > sampled(1_000), `The index decided ${decided} questions`);
 });
 
-test('search: any piece of a mail, cut anywhere: the index does not deny it', () => {
+test('search: any piece of a mail, cut anywhere: the index does not deny it', async () => {
   const longText = fc.array(text, { minLength: 1, maxLength: 4 }).map((texts) => texts.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(longText, fc.nat(), fc.nat(120), (body, start, length) => {
       const bytes = Buffer.from(`X-Note: ${body.replace(/\s+/g, ' ')}\r\n\r\n${body}`);
       const piece = decodedText(bytes).slice(start % body.length, (start % body.length) + length);
@@ -136,7 +136,7 @@ async function filledInbox() {
   const { inbox } = await makeMailbox(store, 'jo@example.test');
   const filler = Array.from({ length: INDEX_LOOKUP.messages - 40 }, (_, at) => newMessage(`note ${at}`));
   await store.append(inbox.id, filler);
-  for (const [at, bytes] of [...fc.sample(mails, { seed: 1, numRuns: 90 }), ...tnefMails()].entries()) {
+  for (const [at, bytes] of [...(await fc.sample(mails, { seed: 1, numRuns: 90 })), ...tnefMails()].entries()) {
     const structure = parseMessage(bytes);
     if (at % 3 !== 1) await store.append(inbox.id, [newMessage('', { bytes, structure })]);
     else await store.deliver(newDelivery(at, ['jo@example.test'], { bytes, structure: encodeStructure(structure) }));
@@ -153,7 +153,7 @@ async function filledInbox() {
 
 test('search: while an index is replaced: both together say what the mails say', async () => {
   const { folderId, messages, source } = await filledInbox();
-  const request: TextKey[] = [...fc.sample(keys, { seed: 2, numRuns: 60 }), { key: 'body', text: 'packed' }];
+  const request: TextKey[] = [...(await fc.sample(keys, { seed: 2, numRuns: 60 })), { key: 'body', text: 'packed' }];
   const expected = request.map((key) => messages.filter(({ bytes }) => holds(key, bytes)).map(({ uid }) => uid));
   assert.equal(expected.at(-1)?.length, 3);
   const queries = request.map((key) => ({ field: key.key, text: key.text }));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../../base/async/turns.ts';
 import { sampled } from '../../base/testing/sample.ts';
 import { foldForSearch } from '../../mail/search/search-fold.ts';
@@ -169,10 +169,10 @@ test('search index: a file of another stream or version is refused', () => {
   assert.throws(() => new SearchIndex(connection, SIGNATURE), { code: 'IndexUnusable' });
 });
 
-test('search index: whatever is asked: what it says is what a reader would say', () => {
+test('search index: whatever is asked: what it says is what a reader would say', async () => {
   const letters = fc.constantFrom('a', 'b', 'c', 'é', '東', '京', '都', ' ', ' ', '.', '"', 'ß', '7', '0123');
   const texts = fc.array(fc.string({ unit: letters, maxLength: 14 }), { minLength: 1, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.string({ unit: letters, minLength: 1, maxLength: 5 }), (bodies, wanted) => {
       const { found: hits, open } = find(makeIndex(bodies), wanted);
       bodies.forEach((text, at) => {

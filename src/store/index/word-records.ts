@@ -142,7 +142,7 @@ export class WordQuery {
     const blockBits = BLOCK_BITS;
     let id = 0;
     // A search spends its time here, so the varints are decoded in place.
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       let byte = bytes[at++] as number;
       id += byte & 0x7f;
       for (let shift = 7; byte >= 0x80; shift += 7) {
@@ -165,7 +165,7 @@ export class WordQuery {
 
   #collectOwn(own: string): void {
     this.#bytePatterns.forEach((pattern, number) => {
-      for (let at = own.indexOf(pattern); at !== -1; ) {
+      for (let at = own.indexOf(pattern); at !== -1;) {
         let hash = 0;
         let end = own.lastIndexOf(' ', at) + 1;
         for (; own[end] !== ' '; end++) hash = hashed(hash, own.charCodeAt(end));

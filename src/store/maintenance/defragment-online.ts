@@ -141,7 +141,7 @@ class Run {
     if (fills.length === 0) return;
     const liveBytes = fills.reduce((sum, fill) => sum + fill.liveBytes, 0);
     const progress = new ByteProgress(this.#copy, liveBytes, (line) => this.#copy.onProgress(line));
-    for (let left = fills; left.length > 0; ) left = await this.#emptyThoseThatFit(left, progress);
+    for (let left = fills; left.length > 0;) left = await this.#emptyThoseThatFit(left, progress);
     await this.#step(() => this.#mover?.finish());
   }
 
@@ -194,7 +194,7 @@ class Run {
     const { ids, positions } = await this.#copy.bodiesOf(pack);
     const { damaged: damagedBefore, savedBytes: savedBefore } = this.#moved;
     let warmed = 0;
-    for (let index = 0; index < ids.length; ) {
+    for (let index = 0; index < ids.length;) {
       // New mail and other copies fill the same disk meanwhile.
       if (!(await this.#fits(0))) await this.#requireSpace(endBytes - progress.doneBytes);
       const position = positions[index] ?? 0;

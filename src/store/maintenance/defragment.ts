@@ -93,7 +93,7 @@ async function moveBodies(target: DatabaseSync, options: DefragmentOptions): Pro
   const move = target.prepare('UPDATE body SET pack = ?, position = ? WHERE id = ?');
   let bodies = 0;
   let bodyBytes = 0;
-  for (let last = 0; ; ) {
+  for (let last = 0; ;) {
     const rows = batch.all(last) as unknown as readonly (readonly number[])[];
     if (rows.length === 0) break;
     for (const old of rows.map(placeOf)) {

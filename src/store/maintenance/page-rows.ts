@@ -135,7 +135,7 @@ async function idlePages(file: PageFile): Promise<ReadonlySet<number>> {
 async function listedPages(file: PageFile): Promise<ReadonlySet<number>> {
   const { firstTrunk, usableBytes } = file.header;
   const free = new Set<number>();
-  for (let page = firstTrunk; page !== 0 && !free.has(page); ) {
+  for (let page = firstTrunk; page !== 0 && !free.has(page);) {
     const trunk = await file.other(page);
     if (trunk === undefined) break;
     free.add(page);
@@ -206,7 +206,7 @@ function columnsOf(payload: Buffer): Row | undefined {
   const header = varintAt(payload, 0);
   const columns: (Row[number] | undefined)[] = [];
   let at = header.value;
-  for (let type = header.end; type < header.value && columns.length <= MOST_COLUMNS; ) {
+  for (let type = header.end; type < header.value && columns.length <= MOST_COLUMNS;) {
     const { value, end } = varintAt(payload, type);
     const length = lengthOf(value);
     if (at + length > payload.length) return undefined;

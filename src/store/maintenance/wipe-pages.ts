@@ -69,7 +69,7 @@ export class PageWiper {
       this.#free[number] = kind;
       count += 1;
     };
-    for (let trunk = firstTrunk; trunk !== 0; ) {
+    for (let trunk = firstTrunk; trunk !== 0;) {
       mark(trunk, FREE.trunk);
       const page = this.#read(trunk);
       for (let index = 0; index < page.readUInt32BE(4); index++) mark(page.readUInt32BE(8 + 4 * index), FREE.leaf);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FLAG_DELETED, FLAG_SEEN } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
@@ -65,7 +65,7 @@ test('changed flags: any change of any messages: its answer, the cached rows and
     assert.deepEqual(store.messages(folderId, 1, COUNT, COUNT), now);
     assert.equal(store.folderById(folderId)?.unseenCount, now.filter(({ flags }) => (flags & FLAG_SEEN) === 0).length);
   };
-  await fc.assert(fc.asyncProperty(sets, changes, fc.option(uid, { nil: undefined, freq: 2 }), check), {
+  await fc.assert(fc.property(sets, changes, fc.option(uid, { nil: undefined, freq: 2 }), check), {
     numRuns: 60,
     seed: 1,
   });

@@ -12,7 +12,7 @@ const ALL_UIDS = new UidSet().add(1, MAX_UID);
 export async function expungeMessages(port: ChangePort, folderId: number, uids = ALL_UIDS): Promise<readonly number[]> {
   const folder = folderOrProblem(port.state(), folderId);
   const removed: number[] = [];
-  for (let after = 0; after < MAX_UID; ) {
+  for (let after = 0; after < MAX_UID;) {
     if (after > 0) await port.yieldTurn();
     await port.change((state) => {
       const marked = state.queries.deletedUids(folderId, after, CHANGE_SLICE_MESSAGES);

@@ -78,7 +78,7 @@ export class MessageBlocks {
 
   #flagsFromBlocks(folderId: number, uids: Uint32Array): Int32Array {
     const flags = new Int32Array(uids.length).fill(NOT_THERE);
-    for (let index = 0; index < uids.length; ) {
+    for (let index = 0; index < uids.length;) {
       const number = Math.floor((uids[index] ?? 0) / UIDS_PER_BLOCK);
       const { columns } = this.#block(folderId, number);
       const endUid = (number + 1) * UIDS_PER_BLOCK;

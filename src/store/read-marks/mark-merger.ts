@@ -47,7 +47,7 @@ export class MarkMerger implements BackgroundJob {
     // After a change of the settings, new marks may lie behind, so the next run starts again.
     const isCurrent = (): boolean => queries.settings.markReaders(mailboxId) === readers && this.#isInUse(mailboxId);
     for (const { id } of queries.folders(mailboxId))
-      for (let first: number | undefined = 1; first !== undefined; ) {
+      for (let first: number | undefined = 1; first !== undefined;) {
         await pacer.step();
         const from: number = first;
         first = await this.#port.change(() => (isCurrent() ? this.#mergeSlice(id, from) : undefined));

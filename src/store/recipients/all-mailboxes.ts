@@ -44,7 +44,7 @@ async function* walk<Place, Item>(
   first: Place,
   read: (queries: Queries, after: Place) => Stretch<Place, Item>,
 ): AsyncGenerator<Stretch<Place, Item>> {
-  for (let stretch = read(port.state().queries, first); ; ) {
+  for (let stretch = read(port.state().queries, first); ;) {
     yield stretch;
     const { next } = stretch;
     if (next === undefined) return;

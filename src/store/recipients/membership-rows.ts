@@ -44,7 +44,7 @@ export class MembershipRows {
   /** The members, and the GUIDs of all groups that contain them by a path within this storage group. */
   withGroups(members: readonly string[]): ReadonlySet<string> {
     let all = new Set<string>();
-    for (let next = new Set(members); next.size > 0; ) {
+    for (let next = new Set(members); next.size > 0;) {
       all = all.union(next);
       next = new Set(this.direct([...next]).map(({ group }) => group.guid)).difference(all);
     }

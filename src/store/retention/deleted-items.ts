@@ -109,7 +109,7 @@ export class StoredDeletedItems implements DeletedItems {
         await step?.();
       }
     };
-    for (let id = this.#queries.nextWithDeletedItems(0); id !== undefined; ) {
+    for (let id = this.#queries.nextWithDeletedItems(0); id !== undefined;) {
       const mailboxId = id;
       await repeat((state) => this.#purge(state, periods, mailboxId));
       id = this.#queries.nextWithDeletedItems(mailboxId);

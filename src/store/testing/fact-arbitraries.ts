@@ -1,5 +1,5 @@
 /** A generator of random facts for every kind of record. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import type { FactOf, FactType } from '../facts.ts';

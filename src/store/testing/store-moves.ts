@@ -14,7 +14,7 @@ export async function copy(from: StorageGroup, to: StorageGroup, guid: string): 
   for (const folder of mailbox.folders) {
     const place = { ...folder, guid };
     const newFrom = begins.get(folder.id) ?? 1;
-    for (let afterUid = 0; afterUid < MAX_UID; ) {
+    for (let afterUid = 0; afterUid < MAX_UID;) {
       const page = from.departing.messages({ folderId: folder.id, afterUid, sinceModseq: 0, newFrom });
       if (folder.uidValidity !== null) await to.arriving.takeMessages(place, page.messages);
       afterUid = page.throughUid;

@@ -47,7 +47,7 @@ export function removeDescription(folder: string): void {
  * the groups from the hosts' own folders, and checks again after writing. `host` is undefined when etcd was started.
  */
 export function updateProcessGroup(folder: string, host: string | undefined): void {
-  for (const path = clusterFiles.demo(folder); existsSync(path); ) {
+  for (const path = clusterFiles.demo(folder); existsSync(path);) {
     const description = v.parse(descriptionSchema, JSON.parse(readFileSync(path, 'utf8')));
     const isListed = description.hosts.some(({ name }) => name === host);
     const added =

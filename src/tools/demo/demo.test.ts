@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Problem } from '../../base/problem.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
@@ -178,10 +178,10 @@ test('demo mail: the corpus: 6,046 messages, each in the form of the wire', () =
   }
 });
 
-test('demo mail: wire format: only the first "From " line goes, bytes beyond line ends stay', () => {
+test('demo mail: wire format: only the first "From " line goes, bytes beyond line ends stay', async () => {
   assert.equal(toWireFormat(Buffer.from('From a\nSubject: x\n\nFrom b\n')).toString(), 'Subject: x\r\n\r\nFrom b\r\n');
   assert.equal(toWireFormat(Buffer.from('From only')).toString(), 'From only');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array(), (bytes) => {
       const text = toWireFormat(Buffer.from([0x58, ...bytes])).toString('latin1');
       assert.doesNotMatch(text, /\r(?!\n)|(?<!\r)\n/);

@@ -186,7 +186,7 @@ function readPart(path: string, position: number, length: number): Buffer {
   const bytes = Buffer.alloc(length);
   const file = openSync(path, 'r');
   try {
-    for (let filled = 0; filled < length; ) {
+    for (let filled = 0; filled < length;) {
       const count = readSync(file, bytes, filled, length - filled, position + filled);
       if (count === 0) break;
       filled += count;

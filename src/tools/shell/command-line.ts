@@ -2,7 +2,7 @@
 import manifest from '../../../package.json' with { type: 'json' };
 import { messageOf, Problem } from '../../base/problem.ts';
 
-const NODE_FLOOR = '24.21.0';
+const NODE_FLOOR = '26.10.0';
 /** Older SQLite versions can corrupt a WAL database that two connections use. */
 const SQLITE_FLOOR = '3.51.3';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Column } from '../../admin/command.ts';
 import { registry } from '../../admin/registry.ts';
 import { escapeControl, formatList, formatRows, formatTable, formatText } from './format.ts';
@@ -56,9 +56,9 @@ test('format: what could move the cursor or turn the text around is escaped', ()
   );
 });
 
-test('format: any text in any format: no control character but the line feeds of the format itself', () => {
+test('format: any text in any format: no control character but the line feeds of the format itself', async () => {
   const command = registry.find('Get-Mailbox');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), fc.constantFrom('Table', 'List', 'Json' as const), (text, format) => {
       const printed = formatRows(command, [{ Name: text, DisplayName: text }], format);
       assert.doesNotMatch(printed.replaceAll('\n', ''), /[\p{Cc}\p{Cf}\p{Cs}]/u);

@@ -145,13 +145,13 @@ test('command line: bad input: exactly one line on stderr, nothing on stdout, an
 });
 
 test('command line: an old Node or SQLite: said with what to do', () => {
-  checkRuntime({ node: '24.21.0', sqlite: '3.51.3' });
-  checkRuntime({ node: '26.10.0', sqlite: '3.53.4' });
-  assert.throws(() => checkRuntime({ node: '24.20.9', sqlite: '3.53.4' }), {
+  checkRuntime({ node: '26.10.0', sqlite: '3.51.3' });
+  checkRuntime({ node: '27.0.0', sqlite: '3.53.4' });
+  assert.throws(() => checkRuntime({ node: '26.9.9', sqlite: '3.53.4' }), {
     code: 'RuntimeTooOld',
     message: /npm ci/,
   });
-  assert.throws(() => checkRuntime({ node: '26.0.0', sqlite: '3.50.4' }), { code: 'RuntimeTooOld' });
+  assert.throws(() => checkRuntime({ node: '26.10.0', sqlite: '3.50.4' }), { code: 'RuntimeTooOld' });
   assert.throws(() => checkRuntime({ node: '20.1.0' }), { code: 'RuntimeTooOld' });
   assert.ok(isAtLeast('27.0.0', '26.10.1'));
 });

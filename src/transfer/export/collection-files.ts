@@ -68,7 +68,7 @@ function uniqueName(name: string, ending: string, taken: Set<string>): string {
 /** The objects are read from the active copy while the files are written. */
 export async function liveCollections(ask: AskAsOwner): Promise<ExportedCollection[]> {
   async function* pagesOf({ kind, name }: ListedCollection): AsyncGenerator<readonly ListedObject[]> {
-    for (let after = 0; ; ) {
+    for (let after = 0; ;) {
       const { objects, next } = await ask(davMethods.query, { collection: { kind, name }, data: {}, after });
       yield objects;
       if (next === null) return;

@@ -40,7 +40,7 @@ export function filesOf(port: MergePort, address: string): Promise<readonly Expo
 
 /** Yields a folder's messages in pages, including those that arrive during the export. */
 export async function* messagesOf(port: MergePort, folderId: number): AsyncGenerator<readonly ExportedMessage[]> {
-  for (let afterUid = 0; ; ) {
+  for (let afterUid = 0; ;) {
     const request = { folderId, afterUid };
     const page = decode(
       exportedPage,

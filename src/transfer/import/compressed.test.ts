@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
 import { DOVECOT_LZ4, unpackDovecotLz4 } from './dovecot-lz4.ts';
 import { folderWith, mail, reasons, subjects } from './testing/old-files.ts';
@@ -28,7 +28,7 @@ test('compressed mail: in a Maildir: comes; cut off, too large or encrypted: nam
   assert.match(reasons(folder).join(), /larger than 50 MB.*has encrypted.*mdbox/);
 });
 
-test("compressed mail: Dovecot's LZ4: matches repeat what they write, and any bytes end within the bound", () => {
+test("compressed mail: Dovecot's LZ4: matches repeat what they write, and any bytes end within the bound", async () => {
   const block = Buffer.from([0x2f, 0x61, 0x62, 2, 0, 1, 0x10, 0x63]);
   assert.equal(unpackDovecotLz4(lz4(block, block), 100).toString(), `${'ab'.repeat(11)}c`.repeat(2));
   assert.throws(() => unpackDovecotLz4(lz4(block, block), 30), RangeError);
@@ -39,5 +39,5 @@ test("compressed mail: Dovecot's LZ4: matches repeat what they write, and any by
       assert.match(String(error), /malformed|too large/);
     }
   };
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 40, max: 33 }), check), { numRuns: 500, seed: 3 });
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 40, max: 33 }), check), { numRuns: 500, seed: 3 });
 });

@@ -18,7 +18,7 @@ export function unpackDovecotLz4(bytes: Buffer, maxBytes: number): Buffer {
   const room = Buffer.allocUnsafe(chunkBytes <= MAX_CHUNK_BYTES ? chunkBytes : damaged());
   const chunks: Buffer[] = [];
   let totalBytes = 0;
-  for (let at = DOVECOT_LZ4.length + SIZE_BYTES; at < bytes.length; ) {
+  for (let at = DOVECOT_LZ4.length + SIZE_BYTES; at < bytes.length;) {
     const end = at + SIZE_BYTES + sizeAt(at);
     if (end > bytes.length) damaged();
     const length = unpackBlock(bytes.subarray(at + SIZE_BYTES, end), room);

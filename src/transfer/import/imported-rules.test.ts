@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { folderReferences, quotedString, withStrings } from '../../mail/sieve/folder-references.ts';
 import { rewriteScripts } from './imported-rules.ts';
 import { importWorld } from './testing/import-world.ts';
@@ -96,10 +96,10 @@ test('imported rules: a shared folder: reported, and no private folder takes its
   assert.match(named.remarks.join(), /its owner must share it again/);
 });
 
-test('imported rules: any names among any comments: what is written is read back', () => {
+test('imported rules: any names among any comments: what is written is read back', async () => {
   const name = fc.string({ unit: fc.constantFrom('a', '"', '\\', '.', 'ü', '😀', '#', ';') });
   const gap = fc.constantFrom(' ', '\r\n', '\n', '# "x"\r\n', '/* \r\n" */');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('', '\ufeff'), fc.array(fc.tuple(gap, name, name)), (mark, rules) => {
       const script = mark + rules.map(([blank, old]) => `fileinto${blank}${quotedString(old)};`).join('');
       const changes = new Map(folderReferences(script).map(({ token }, index) => [token, rules[index]?.[2] ?? '']));

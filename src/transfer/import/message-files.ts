@@ -72,7 +72,7 @@ export function readPart(file: number, range: MboxRange): KeptMail {
 function readRange(file: number, { start, end }: MboxRange): Buffer {
   if (end - start > MAX_MESSAGE_BYTES) throw new Error(TOO_LARGE);
   const bytes = Buffer.allocUnsafe(end - start);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const count = readSync(file, bytes, at, bytes.length - at, start + at);
     if (count === 0) return bytes.subarray(0, at);
     at += count;

@@ -71,7 +71,7 @@ export class Database {
 
   /** The page that has the key if the index has it. Undefined if a page on the way is damaged. */
   #leaf(root: Reference, type: number, key: number): Page | undefined {
-    for (let branch = rootBranch(root); ; ) {
+    for (let branch = rootBranch(root); ;) {
       const page = this.#page(branch, type);
       const index = page?.keys.findLastIndex((first) => first <= key) ?? -1;
       if (page === undefined || page.level === 0) return page;

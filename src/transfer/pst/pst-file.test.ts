@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crc32 } from '../../base/checksum.ts';
 import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -34,7 +34,7 @@ function readAll(bytes: Buffer, digest = digestOf): (number | undefined)[] {
   return pst === undefined ? [] : itemIds(pst).map((id) => orRefused(() => digest(pst.item(id))));
 }
 
-test('PST file: any properties in any variant: they are read as they were written', () => {
+test('PST file: any properties in any variant: they are read as they were written', async () => {
   const text = fc.string({ unit: 'grapheme', maxLength: 3_000, size: 'max' });
   const bytes = fc.nat(30_000).map((size) => noise(size));
   const value = fc.oneof(
@@ -51,7 +51,7 @@ test('PST file: any properties in any variant: they are read as they were writte
     fc.oneof(fc.nat(), fc.stringMatching(/^[a-z]{1,9}$/)).map((name) => named(propertySets.task, name)),
   );
   const entries = fc.uniqueArray(fc.tuple(key, value), { selector: ([each]) => each });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...formats), entries, (format, all) => {
       const { properties } = firstItem(
         pstOf(pstBytes([{ name: 'a', items: [{ values: Object.fromEntries(all) }] }], format)),

@@ -254,7 +254,7 @@ test('archive: the bucket is emptied, or the log was cut during an outage: a new
   const digest = await copy.digestAt(copy.files.endLsn);
   // A file can go only when the next one has its name, which it gets beside the writing.
   const { log } = copy.files;
-  for (const deadlineMs = Date.now() + HANG_LIMIT_MS; log.firstReadableLsn <= (copy.sender.archivedLsn ?? 0); ) {
+  for (const deadlineMs = Date.now() + HANG_LIMIT_MS; log.firstReadableLsn <= (copy.sender.archivedLsn ?? 0);) {
     assert.ok(Date.now() < deadlineMs, 'the log is cut behind what is archived');
     await pause(10);
     await log.removeBelow(log.endLsn - 1);

@@ -68,7 +68,7 @@ function messagesOf(queries: Queries, folderId: number, folderName: string): rea
 
 function rowsOf(queries: Queries, folderId: number): MessageRow[] {
   const found: MessageRow[] = [];
-  for (let first = 1; ; ) {
+  for (let first = 1; ;) {
     const rows = queries.messages(folderId, first, MAX_UID, ROWS_AT_ONCE);
     found.push(...rows);
     const last = rows.at(-1);

@@ -76,7 +76,7 @@ function exportFolder(parts: Parts, stored: Folder, writer: MaildirWriter): void
   const ownValidity = imported.ownValidity(stored);
   const uidlOf = name === INBOX ? (uid: number) => imported.uidl(id, uid, ownValidity) : undefined;
   const folder = writer.folder(name, { uidValidity, uidNext, uidlOf });
-  for (let first = 1; ; ) {
+  for (let first = 1; ;) {
     const rows = parts.queries.messages(id, first, MAX_UID, PAGE_ROWS);
     for (const row of rows) folder.add({ ...seenBy(row), bytes: bytesOf(parts, row.bodyId) });
     const last = rows.at(-1);

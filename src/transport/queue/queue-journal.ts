@@ -199,7 +199,7 @@ export class QueueJournal {
    */
   async *#followPieces({ head, fromLsn, sizeBytes }: MessageInPieces): AsyncGenerator<Buffer, never, undefined> {
     let givenBytes = 0;
-    for (let lsn = fromLsn; ; ) {
+    for (let lsn = fromLsn; ;) {
       try {
         let seenBytes = 0;
         for await (const bytes of this.#piecesBehind(lsn)) {

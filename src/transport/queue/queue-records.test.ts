@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decode, encode } from '../../base/binary.ts';
 import { isProblem } from '../../base/problem.ts';
 import { type MessageStatusRecord, messageStands } from './queue-records.ts';
@@ -26,16 +26,16 @@ const all: fc.Arbitrary<MessageStatusRecord> = fc.record({
   hosts: fc.array(fc.string()),
 });
 
-test('queue records: how a message stands: read back as it was written', () => {
-  fc.assert(
+test('queue records: how a message stands: read back as it was written', async () => {
+  await fc.assert(
     fc.property(all, (message) => {
       assert.equal(JSON.stringify(decode(messageStands, encode(messageStands, message))), JSON.stringify(message));
     }),
   );
 });
 
-test('queue records: any bytes: read or refused, never more', () => {
-  fc.assert(
+test('queue records: any bytes: read or refused, never more', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), all, fc.nat(), (noise, message, cut) => {
       const whole = encode(messageStands, message);
       for (const bytes of [noise, whole.subarray(0, cut % whole.length)]) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DotDecoder } from './dot-decoder.ts';
 
 function decoded(wire: string, sizes: readonly number[]): { content: string; rest: string } | undefined {
@@ -19,8 +19,8 @@ function decoded(wire: string, sizes: readonly number[]): { content: string; res
 const cuts = fc.array(fc.oneof(fc.integer({ min: 1, max: 12 }), fc.constant(100)), { minLength: 1 });
 const textOf = (...units: string[]) => fc.string({ unit: fc.constantFrom(...units), maxLength: 30, size: 'max' });
 
-test('dots: any lines, sent as RFC 5321 has it and cut anywhere: come back the same, and so does the next command', () => {
-  fc.assert(
+test('dots: any lines, sent as RFC 5321 has it and cut anywhere: come back the same, and so does the next command', async () => {
+  await fc.assert(
     fc.property(textOf('.', 'a', 'a longer line', '\r\n'), cuts, (text, sizes) => {
       const content = text === '' ? '' : `${text}\r\n`;
       assert.deepEqual(decoded(`${content.replace(/^\./gm, '..')}.\r\nQUIT\r\n`, sizes), { content, rest: 'QUIT\r\n' });
@@ -29,8 +29,8 @@ test('dots: any lines, sent as RFC 5321 has it and cut anywhere: come back the s
   );
 });
 
-test('dots: any bytes, bare CR and LF too: nothing but CR LF . CR LF ends the message', () => {
-  fc.assert(
+test('dots: any bytes, bare CR and LF too: nothing but CR LF . CR LF ends the message', async () => {
+  await fc.assert(
     fc.property(textOf('.', '.', 'a', '\r', '\n', '\r\n'), cuts, (wire, sizes) => {
       const end = `\r\n${wire}`.indexOf('\r\n.\r\n');
       const content = wire.slice(0, end).replace(/(^|\n)\.\./g, '$1.');

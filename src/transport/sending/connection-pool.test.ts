@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { smtpSenderLimits } from '../limits.ts';
 import { ConnectionPool, type PooledConnection } from './connection-pool.ts';
@@ -12,7 +12,7 @@ interface Connection extends PooledConnection {
 
 test('connection pool: any mix of logins and failures: the limit holds, also while closing, and all are served', async () => {
   const use = fc.record({ key: fc.constantFrom('a', 'b'), fails: fc.boolean() });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.integer({ min: 1, max: 4 }),
     fc.array(use, { size: 'medium' }),
     async (limit, uses) => {

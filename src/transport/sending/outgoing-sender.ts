@@ -355,7 +355,7 @@ export class OutgoingSender {
     const { finder } = this.#options;
     let asked: ActiveCopy | undefined;
     try {
-      for (let from = 0; ; ) {
+      for (let from = 0; ;) {
         const copy = await finder.whenActive(outgoingMethods.contents.timeoutMs);
         if (copy === undefined) return undefined;
         asked = copy;
@@ -378,7 +378,7 @@ export class OutgoingSender {
   /** Retries until a copy has stored the results. Otherwise the message would be sent to the same recipients again. */
   async #reportResults(id: number, results: readonly AttemptResult[]): Promise<void> {
     const { finder, clock } = this.#options;
-    for (let isTold = results.length === 0; !isTold && !this.#isOver; ) {
+    for (let isTold = results.length === 0; !isTold && !this.#isOver;) {
       const copy = finder.active();
       try {
         if (copy !== undefined) await call(copy.rpc, outgoingMethods.results, { id, results });

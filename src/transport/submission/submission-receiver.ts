@@ -180,7 +180,7 @@ async function readInto(
   { id, sizeBytes }: SubmissionOffer,
 ): Promise<ReadMessage> {
   const feed = async (): Promise<void> => {
-    for (let from = 0; from < sizeBytes; ) {
+    for (let from = 0; from < sizeBytes;) {
       const copy = source.active();
       const piece = copy && (await call(copy.rpc, submissionMethods.contents, { id, from }));
       if (!piece?.length) return reader.abandon();

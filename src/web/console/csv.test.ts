@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { csvOf } from './csv.ts';
 
 const columns = [{ name: 'A' }, { name: 'B' }];
@@ -26,9 +26,9 @@ test('csv: formulas and control characters: become text', () => {
   ]);
 });
 
-test('csv: any text, split at semicolons, tabs and line ends without regard to quotes: no piece is a formula', () => {
+test('csv: any text, split at semicolons, tabs and line ends without regard to quotes: no piece is a formula', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'=+-@;"\t\r\n a\u00a0'.split('')) });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (value) => {
       for (const piece of csvOf([{ name: 'A' }], [{ A: value }]).split(/[;\t\r\n]/))
         assert.doesNotMatch(piece, /^[\s"]*[=+\-@]/);

@@ -31,7 +31,9 @@ test('console: tracking: a release reaches a user, a group and another server: o
   const viaTeam = { ...event('2', 'DELIVER', 'member'), Detail: 'addressed to team' };
   const messages = messagesIn([
     ...['QUARANTINE', 'QUEUE', 'DELIVER', 'SEND'].map((kind) => event('1', kind, 'anna')),
-    ...[event('2', 'QUARANTINE', 'team'), viaTeam, event('2', 'SEND', 'team')],
+    event('2', 'QUARANTINE', 'team'),
+    viaTeam,
+    event('2', 'SEND', 'team'),
     ...['QUARANTINE', 'QUEUE', 'SEND'].map((kind) => event('3', kind, 'far')),
   ]);
   assert.deepEqual(

@@ -1,7 +1,7 @@
 /** Saving with a version, against a server that another tab also writes to. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Refusal } from './request.ts';
 import { Conflict, changedFields, merge, type Stored, saveOver, unlessGone } from './saving.ts';
 
@@ -129,7 +129,7 @@ test('saving: tabs add entries in any order: every confirmed entry stays', async
       assert.deepEqual(new Set(confirmed).difference(new Set(server.value?.tags)), new Set());
     }
   };
-  await fc.assert(fc.asyncProperty(steps, check));
+  await fc.assert(fc.property(steps, check));
 });
 
 test('saving: lists of objects: are compared by content, whatever the order of their keys', () => {

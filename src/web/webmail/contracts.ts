@@ -3,16 +3,7 @@ import type { EmailSummary } from './client/types.ts';
 
 /** `move` asks for the folder. `delete` moves to the trash, and from there deletes for good after a question. */
 export type MailAction =
-  | 'archive'
-  | 'delete'
-  | 'move'
-  | 'copy'
-  | 'junk'
-  | 'notJunk'
-  | 'read'
-  | 'unread'
-  | 'flag'
-  | 'unflag';
+  'archive' | 'delete' | 'move' | 'copy' | 'junk' | 'notJunk' | 'read' | 'unread' | 'flag' | 'unflag';
 
 /** These show their result at once, offer undo, and report their own errors. */
 export interface MessageActions {

@@ -25,7 +25,7 @@ export async function shrink(failure: Failure, plant?: Plant): Promise<Failure> 
     const simpler = await run(steps, plant);
     if (simpler?.rule === failure.rule) shortest = simpler;
   };
-  for (let length = Number.POSITIVE_INFINITY; shortest.steps.length < length; ) {
+  for (let length = Number.POSITIVE_INFINITY; shortest.steps.length < length;) {
     length = shortest.steps.length;
     for (let index = length - 1; index >= 0; index--)
       if (index < shortest.steps.length) await attempt(shortest.steps.toSpliced(index, 1));

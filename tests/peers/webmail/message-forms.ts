@@ -79,7 +79,6 @@ async function attachments({ page, open, check }: Device): Promise<void> {
 }
 
 async function assertFolded(message: Locator, reply: string): Promise<void> {
-  // biome-ignore lint/performance/useDomNodeTextContent: only the visible text counts
   assert.equal((await message.innerText()).replace(/\s+/g, ' ').trim(), `${reply} Quoted text`);
 }
 

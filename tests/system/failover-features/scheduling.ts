@@ -16,10 +16,9 @@ const MEETINGS = [BEFORE, DURING];
 /** It needs the storage group that the feature `rules` creates. */
 export const scheduling: Feature = async ({ t, demo }) => {
   await demo.cmdlet('New-Mailbox', { Identity: ROOM, Room: true, StorageGroup: 'Second' });
-  const [organiser, colleague] = await Promise.all([
-    PythonCaldav.discover(t, await newDavAccount(demo, ORGANISER)),
-    PythonCaldav.discover(t, await newDavAccount(demo, COLLEAGUE, { StorageGroup: 'Second' })),
-  ]);
+  const hers = await newDavAccount(demo, ORGANISER);
+  const his = await newDavAccount(demo, COLLEAGUE, { StorageGroup: 'Second' });
+  const [organiser, colleague] = await Promise.all([PythonCaldav.discover(t, hers), PythonCaldav.discover(t, his)]);
   const invite = (meeting: Meeting) => organiser.call('invite', meetingText(meeting), [COLLEAGUE, ROOM]);
   const invitations = async () => (await colleague.call('inbox')).filter((item) => item.startsWith('REQUEST'));
   const checkOnce = async (): Promise<void> => {

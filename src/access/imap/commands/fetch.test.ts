@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ADDRESSES_PER_STEP } from '../../../mail/limits.ts';
 import { parseMessage } from '../../../mail/message/mime.ts';
 import { encodeStructure } from '../../../mail/message/structure/structure-codec.ts';
@@ -198,7 +198,7 @@ test('fetch: a delivered message: any range of any section is cut from what the 
   assert.ok(whole.endsWith(mail));
   const sections = ['', 'HEADER', 'TEXT', '1', '2', '2.HEADER', '2.TEXT', 'HEADER.FIELDS (RECEIVED TO)'];
   const at = fc.nat({ max: whole.length + 10 });
-  const ranges = fc.asyncProperty(fc.constantFrom(...sections), at, at, async (section, offset, length) => {
+  const ranges = fc.property(fc.constantFrom(...sections), at, at, async (section, offset, length) => {
     const { text } = await fetch(`[${section}]`);
     const part = await fetch(`[${section}]<${offset}.${length + 1}>`);
     assert.deepEqual(part, { size, text: text.slice(offset, offset + length + 1) });

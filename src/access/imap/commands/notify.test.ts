@@ -1,7 +1,7 @@
 /** NOTIFY (RFC 5465). */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { notifyLimits } from '../../limits.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 import { LastingClient } from '../testing/lasting-client.ts';
@@ -198,14 +198,11 @@ test('NOTIFY: any arguments: an answer of the grammar, and what was taken is tak
     '(',
     'x)',
   );
-  const property = fc.asyncProperty(
-    fc.array(fc.tuple(filter, events), { minLength: 1, maxLength: 3 }),
-    async (groups) => {
-      const heard = await client.say(`b NOTIFY SET ${groups.map((group) => `(${group.join(' ')})`).join(' ')}`);
-      assert.match(heard, /^b (OK|BAD|NO \[BADEVENT)/m);
-      assert.equal(await client.takeover(), '');
-      assert.match(await client.say('c NOOP'), /^c OK /);
-    },
-  );
+  const property = fc.property(fc.array(fc.tuple(filter, events), { minLength: 1, maxLength: 3 }), async (groups) => {
+    const heard = await client.say(`b NOTIFY SET ${groups.map((group) => `(${group.join(' ')})`).join(' ')}`);
+    assert.match(heard, /^b (OK|BAD|NO \[BADEVENT)/m);
+    assert.equal(await client.takeover(), '');
+    assert.match(await client.say('c NOOP'), /^c OK /);
+  });
   await fc.assert(property, { seed: 5465, numRuns: 200 });
 });

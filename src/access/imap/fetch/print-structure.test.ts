@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { rawTextBytes } from '../../../mail/message/encoding/raw-text.ts';
 import type { EnvelopeAddress } from '../../../mail/message/header/address-list.ts';
 import type { Envelope } from '../../../mail/message/header/envelope.ts';
@@ -73,7 +73,7 @@ test('print structure: real mail: as the plain way prints it', () => {
   }
 });
 
-test('print structure: any words in any part: as the plain way prints them', () => {
+test('print structure: any words in any part: as the plain way prints them', async () => {
   const written = (...units: string[]) =>
     fc.string({ unit: fc.constantFrom('a', 'Z', ' ', '"', '\\', ...units), maxLength: 6 });
   const word = fc.oneof(
@@ -98,7 +98,7 @@ test('print structure: any words in any part: as the plain way prints them', () 
     lines: fc.nat(),
   });
   const parsed = parseMessage(Buffer.from('Subject: x\r\n\r\ny'));
-  fc.assert(
+  await fc.assert(
     fc.property(facts, word, (part, subject) => {
       const structure = { envelope: { ...parsed.envelope, subject }, root: { ...parsed.root, ...part } };
       assertPrinted(structure, encodeStructure(structure), 'any');
@@ -106,10 +106,10 @@ test('print structure: any words in any part: as the plain way prints them', () 
   );
 });
 
-test('print structure: a damaged one: a problem, and it ends', () => {
+test('print structure: a damaged one: a problem, and it ends', async () => {
   const { bytes } = [...corpusMails(2_000)][1] ?? assert.fail('There is mail');
   const whole = encodeStructure(parseMessage(bytes));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(whole.length - 1), fc.nat(255), fc.boolean(), (place, byte, isCut) => {
       const damaged = Buffer.from(isCut ? whole.subarray(0, place) : whole);
       if (!isCut) damaged[place] = byte;

@@ -10,7 +10,7 @@ export function copyUid(result: CopyResult): { code?: string } {
 /** Prints a uid-set without sorting it, which would break the pairing of originals and copies. */
 export function printUids(uids: ArrayLike<number>): string {
   const parts: string[] = [];
-  for (let start = 0; start < uids.length; ) {
+  for (let start = 0; start < uids.length;) {
     const first = uids[start] ?? 0;
     let length = 1;
     while (uids[start + length] === first + length) length++;

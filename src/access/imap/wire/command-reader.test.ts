@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type CommandLimits, commandLimitsAfterLogin, commandLimitsBeforeLogin } from '../../limits.ts';
 import { CommandReader, type ReaderEvent } from './command-reader.ts';
 
@@ -62,12 +62,12 @@ const conversation = Buffer.from(
   'latin1',
 );
 
-test('command reader: the same bytes cut anywhere: the same events', () => {
+test('command reader: the same bytes cut anywhere: the same events', async () => {
   const whole = readAll([conversation]);
   assert.ok(whole.length > 7);
   assert.deepEqual(readAll([...conversation].map((byte) => Buffer.from([byte]))), whole);
   const cuts = fc.array(fc.integer({ min: 0, max: conversation.length }), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(cuts, (places) => {
       assert.deepEqual(readAll(cut(conversation, places)), whole);
     }),
@@ -79,7 +79,7 @@ function cut(bytes: Buffer, places: readonly number[]): Buffer[] {
   return sorted.slice(1).map((end, index) => bytes.subarray(sorted[index], end));
 }
 
-test('command reader: any bytes at all, cut anywhere: the same events and no exception', () => {
+test('command reader: any bytes at all, cut anywhere: the same events and no exception', async () => {
   const word = fc.constantFrom(
     'a ',
     '(',
@@ -97,7 +97,7 @@ test('command reader: any bytes at all, cut anywhere: the same events and no exc
     ' ',
   );
   const text = fc.array(word, { maxLength: 40 }).map((words) => Buffer.from(words.join(''), 'latin1'));
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.array(fc.nat(60), { maxLength: 6 }), (bytes, places) => {
       const inside = places.map((place) => Math.min(place, bytes.length));
       assert.deepEqual(readAll(cut(bytes, inside)), readAll([bytes]));

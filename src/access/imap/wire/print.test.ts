@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { commandLimitsAfterLogin } from '../../limits.ts';
 import { ArgumentReader } from './arguments.ts';
 import { CommandReader } from './command-reader.ts';
@@ -24,8 +24,8 @@ test('print: a line break in a response line: our mistake', () => {
   assert.throws(() => line('a\r\nb'));
 });
 
-test('print: any text as a string: read back by our own reader', () => {
-  fc.assert(
+test('print: any text as a string: read back by our own reader', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), (text) => {
       const clean = text.replaceAll('\0', '');
       const reader = new CommandReader(commandLimitsAfterLogin);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ResponseBuffer } from './response-buffer.ts';
 
-test('answer bytes: numbers of 32 bits, one by one and many at once: as JavaScript prints them', () => {
+test('answer bytes: numbers of 32 bits, one by one and many at once: as JavaScript prints them', async () => {
   const powers = Array.from({ length: 10 }, (_, exponent) => 10 ** exponent);
   const edges = [
     0,
@@ -15,7 +15,7 @@ test('answer bytes: numbers of 32 bits, one by one and many at once: as JavaScri
     ...powers.flatMap((power) => [power - 1, power]),
   ];
   const response = new ResponseBuffer();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.nat({ max: 2 ** 32 - 1 })), (some) => {
       const numbers = [...edges, ...some];
       response.text('* SEARCH');

@@ -142,7 +142,7 @@ test('mailbox access: the command in EndWith: ends its entry', async () => {
     (await hoster('Get-MailboxAccess', { Identity: ANNA })).filter(
       (row) => row['Type'] !== 'Password' && row['EndWith'] !== null,
     );
-  for (let rows = await next(); rows[0] !== undefined; ) {
+  for (let rows = await next(); rows[0] !== undefined;) {
     const [command = '', Identity, option, value] = String(rows[0]['EndWith']).split(' ');
     await hoster(command, { Identity, ...(option && { [option.slice(1)]: option === '-Member' ? [value] : value }) });
     const left = await next();

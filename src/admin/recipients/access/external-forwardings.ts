@@ -26,7 +26,7 @@ export async function externalForwardings(context: AdminContext, limit: number):
 
 async function forwardingsIn(context: AdminContext, group: StorageGroup, limit: number) {
   const found: AccessEntry[] = [];
-  for (let after: number | null = 0; after !== null && found.length <= limit; ) {
+  for (let after: number | null = 0; after !== null && found.length <= limit;) {
     const request: { after: number } = { after };
     const page = await context.askActiveCopy(group.name, reviewMethods.externalForwardings, {
       ...request,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeCharset, decodeRawText } from './charset.ts';
 import { rawText } from './raw-text.ts';
 
@@ -59,9 +59,9 @@ test('charset: raw bytes of a header: by the charset of the message if they fit,
   );
 });
 
-test('charset: any bytes in any charset: a text, never an error', () => {
+test('charset: any bytes in any charset: a text, never an error', async () => {
   const name = fc.constantFrom('iso-2022-kr', 'hz', 'iso-2022-jp', 'utf-16', 'utf-7', 'gb18030', 'x-', 'cp', '"');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 30 }), name, (bytes, charset) => {
       assert.ok(decodeCharset(bytes, charset).isWellFormed());
     }),

@@ -48,7 +48,7 @@ export function* decodeCharsetInPieces(
     ? undefined
     : spellings(label).find((name) => SHIFTED.has(name) || knownDecoder(name));
   const decoder = streamDecoder(known ?? (isUtf8(bytes) ? 'utf-8' : 'windows-1252'));
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const piece = bytes.subarray(start, start + pieceBytes);
     // The decoders of SHIFTED keep no state, but their runs end with the line.
     const length = piece.lastIndexOf('\n') + 1 || piece.length;

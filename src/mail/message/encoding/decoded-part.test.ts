@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { piecesOf } from '../../../base/pieces.ts';
 import { decodedPart } from './decoded-part.ts';
 import { decodeTransferEncoding } from './transfer-encoding.ts';
@@ -27,7 +27,7 @@ const texts = {
 
 for (const [encoding, text] of Object.entries(texts)) {
   test(`decoded part: ${encoding}, right or wrong: any range of it is that of the whole decoded at once`, async () => {
-    const property = fc.asyncProperty(text, fc.nat(400), fc.nat(400), async (encoded, offset, length) => {
+    const property = fc.property(text, fc.nat(400), fc.nat(400), async (encoded, offset, length) => {
       const bytes = Buffer.from(encoded);
       const whole = decodeTransferEncoding(bytes, encoding);
       const part = await decodedPart(piecesOf(bytes), encoding, async () => undefined, STEP_BYTES);

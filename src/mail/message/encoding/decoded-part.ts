@@ -37,7 +37,7 @@ export async function decodedPart(
   if (UNENCODED.has(encoding)) return { ...encoded, hasNul: false };
   const steps: Step[] = [];
   let [sizeBytes, hasNul] = [0, false];
-  for (let encodedStart = 0; encodedStart < encoded.sizeBytes; ) {
+  for (let encodedStart = 0; encodedStart < encoded.sizeBytes;) {
     const bytes = await encoded.read(encodedStart, stepBytes);
     const isLast = encodedStart + stepBytes >= encoded.sizeBytes;
     const encodedBytes = isLast ? bytes.length : decodableLength(bytes, encoding);

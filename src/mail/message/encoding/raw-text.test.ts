@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { assertLinear } from '../../testing/linear.ts';
 import { cutText, rawText, rawTextBytes, rawTextLength } from './raw-text.ts';
 
@@ -11,8 +11,8 @@ test('raw text: ordinary text: itself, in UTF-8', () => {
   }
 });
 
-test('raw text: any bytes, between any text: the very bytes come back', () => {
-  fc.assert(
+test('raw text: any bytes, between any text: the very bytes come back', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), fc.string({ unit: 'grapheme', maxLength: 10 }), (bytes, around) => {
       const text = around + rawText(Buffer.from(bytes)) + around;
       const expected = Buffer.concat([Buffer.from(around), bytes, Buffer.from(around)]);

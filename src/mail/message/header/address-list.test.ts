@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_ADDRESSES } from '../../limits.ts';
 import { assertLinear } from '../../testing/linear.ts';
 import { type EnvelopeAddress, parseAddressList } from './address-list.ts';
@@ -49,9 +49,9 @@ test('address list: a hundred thousand addresses: the first thousand', () => {
   assert.equal(parseAddressList(`g:${'a@x,'.repeat(100_000)}`).length, MAX_ADDRESSES);
 });
 
-test('address list: any text: nothing throws', () => {
+test('address list: any text: nothing throws', async () => {
   const piece = fc.constantFrom('a', '@', '.', ',', ';', ':', '<', '>', '(', ')', '"', '\\', '[', ']', ' ', 'é');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 60 }), (pieces) => {
       for (const address of parseAddressList(pieces.join('')))
         assert.ok(address.mailbox !== null || address.host === null);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../../../base/async/turns.ts';
 import { MAX_HEADER_FIELDS } from '../../limits.ts';
 import { assertLinear } from '../../testing/linear.ts';
@@ -68,9 +68,9 @@ test('header: more fields than the limit: the first ones count', () => {
   assert.equal(findField(parseHeader(bytes), 'c'), undefined);
 });
 
-test('header: any bytes: the ranges tile, nothing throws', () => {
+test('header: any bytes: the ranges tile, nothing throws', async () => {
   const piece = fc.constantFrom('A', ':', ' ', '\t', '\r', '\n', '\r\n', '\0', 'é', 'Name', 'x: y\r\n');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
       const bytes = Buffer.from(pieces.join(''));
       let end = 0;
@@ -96,11 +96,11 @@ test('header: folds, junk and colons without end: time in proportion to length',
   }
 });
 
-test('header: fields looked for by name: are those of the whole header that have the name', () => {
+test('header: fields looked for by name: are those of the whole header that have the name', async () => {
   // `a@` and `b!` have the same hash, and `@` and its lower case by arithmetic, the backtick, are two names.
   const name = fc.constantFrom('To', 'TO', 'to', 'T', 'Too', 'a@', 'A`', 'B!', 'X-1');
   const line = fc.tuple(name, fc.constantFrom(': v\r\n', ' :\n', ': v\r\n\tw\r\n', ' none\r\n', ':\0'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), fc.array(name), fc.boolean(), (lines, given, not) => {
       const header = Buffer.from(lines.flat().join(''));
       const lowerNames = given.map((each) => each.toLowerCase());

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { assertLinear } from '../../testing/linear.ts';
 import { decodeEncodedWords, encodeWords } from '../encoding/encoded-word.ts';
 import { rawText } from '../encoding/raw-text.ts';
@@ -106,8 +106,8 @@ test('encoded words: single, split, adjacent, broken: decoded or left alone', ()
   for (const [text, expected] of cases) assert.equal(decodeEncodedWords(text), expected, text);
 });
 
-test('encoded words: any text: in lines and words of the right length, and back', () => {
-  fc.assert(
+test('encoded words: any text: in lines and words of the right length, and back', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme', maxLength: 100 }), (text) => {
       const lines = encodeWords(text).split('\r\n');
       if (lines.length > 1) assert.ok(lines.every((line) => line.trim().length <= 75));
@@ -125,8 +125,8 @@ test('transfer encodings: sloppy input: the bytes that can be had', () => {
   assert.equal(decodeQuotedPrintable(Buffer.from('a=\r\nb=3d=3D=zz=  \nc=')).toString(), 'ab===zzc');
 });
 
-test('transfer encodings: base64 of any bytes, joined or broken into lines: the bytes', () => {
-  fc.assert(
+test('transfer encodings: base64 of any bytes, joined or broken into lines: the bytes', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 5 }), (chunks) => {
       const joined = chunks.map((chunk) => Buffer.from(chunk).toString('base64')).join('\r\n');
       assert.deepEqual(decodeBase64(Buffer.from(joined)), Buffer.concat(chunks));
@@ -135,7 +135,7 @@ test('transfer encodings: base64 of any bytes, joined or broken into lines: the 
   );
 });
 
-test('parameters, words, encodings: any text: nothing throws', () => {
+test('parameters, words, encodings: any text: nothing throws', async () => {
   const piece = fc.constantFrom(
     'a',
     '=',
@@ -162,7 +162,7 @@ test('parameters, words, encodings: any text: nothing throws', () => {
     'é',
     '\ud800',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 50 }), (pieces) => {
       const text = pieces.join('');
       decodeEncodedWords(text);

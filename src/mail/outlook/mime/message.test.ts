@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import PostalMime from 'postal-mime';
 import { sha256 } from '../../../base/checksum.ts';
 import { SeededRandom } from '../../../base/random.ts';
@@ -132,7 +132,7 @@ test('Outlook item as MIME: any text and any files: they come back, and add no f
     assert.equal(attachments.length, depth > 0 ? 2 : 1);
     assert.deepEqual(Buffer.from(attachments[0]?.content as ArrayBuffer), file.content);
   };
-  await fc.assert(fc.asyncProperty(text, fc.uint8Array({ maxLength: 300, size: 'max' }), fc.nat(2), run), {
+  await fc.assert(fc.property(text, fc.uint8Array({ maxLength: 300, size: 'max' }), fc.nat(2), run), {
     numRuns: sampled(200),
     seed: 78,
   });

@@ -49,7 +49,7 @@ function allocationTable(object: Buffer, sectors: Buffer, sectorBytes: number): 
 /** A chain that loops ends when it is as long as all sectors together. */
 function chain(sectors: Buffer, sectorBytes: number, table: Buffer, first: number): Buffer {
   const parts: Buffer[] = [];
-  for (let index = first; 4 * index + 4 <= table.length && parts.length * sectorBytes < sectors.length; ) {
+  for (let index = first; 4 * index + 4 <= table.length && parts.length * sectorBytes < sectors.length;) {
     parts.push(sectors.subarray(index * sectorBytes, (index + 1) * sectorBytes));
     index = table.readUInt32LE(4 * index);
   }

@@ -25,7 +25,7 @@ export function line(name: string, value: string | number, parameters: Parameter
   const head = Object.entries(parameters).map(([key, text]) => (text ? `;${key}=${parameterValue(text)}` : ''));
   const bytes = Buffer.from(`${name}${head.join('')}:${value}`.replace(FORBIDDEN, ' '));
   const pieces: string[] = [];
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     let end = start + FOLD_BYTES - (start === 0 ? 0 : 1);
     while (((bytes[end] ?? 0) & 0xc0) === 0x80) end--;
     // Tolerant readers take an indented BEGIN or END for a real one, so a text's word is folded after one letter.

@@ -14,7 +14,7 @@ const [LF, CR, SPACE, QUOTE, MINUS, BACKSLASH, OPEN, CLOSE] = [0x0a, 0x0d, 0x20,
 const MAX_PARAMETER = 2 ** 31;
 
 export function readRtfTokens(rtf: Buffer, listener: RtfListener): void {
-  for (let at = 0; at < rtf.length; ) {
+  for (let at = 0; at < rtf.length;) {
     const byte = rtf[at++] as number;
     if (byte === BACKSLASH) at = isLetter(rtf[at]) ? readWord(rtf, at, listener) : readSymbol(rtf, at, listener);
     else if (byte === OPEN) listener.open();

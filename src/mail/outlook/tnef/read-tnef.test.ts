@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../../../base/async/turns.ts';
 import { SAMPLE_STEP, sampled } from '../../../base/testing/sample.ts';
 import { assertLinear } from '../../testing/linear.ts';
@@ -74,13 +74,13 @@ function assertSame(item: OutlookItem | undefined, given: PlainItem): void {
   }
 }
 
-test('TNEF: any item: is read as it was written', () => {
+test('TNEF: any item: is read as it was written', async () => {
   const property = fc.property(items, (given) => {
     const { item, isComplete } = read(Buffer.concat([tnefOf(given), Buffer.from('\r\n')]));
     assert.ok(isComplete);
     assertSame(item, given);
   });
-  fc.assert(property, { numRuns: sampled(300) });
+  await fc.assert(property, { numRuns: sampled(300) });
 });
 
 test('TNEF: old attributes in a code page: become properties', () => {

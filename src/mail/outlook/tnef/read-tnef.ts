@@ -108,7 +108,7 @@ class StreamReader {
 
   *#readAttributes(stream: Buffer): Steps<void> {
     let [workBytes, summedBytes] = [0, 0];
-    for (let at = FIRST_ATTRIBUTE_AT; ; ) {
+    for (let at = FIRST_ATTRIBUTE_AT; ;) {
       // Without a limit on rereading, overlapping damage would take quadratic time.
       const attribute = yield* attributeAt(stream, at, summedBytes < 2 * stream.length);
       if (attribute === undefined) return;

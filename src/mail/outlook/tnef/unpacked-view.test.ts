@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sampled } from '../../../base/testing/sample.ts';
 import { bodyPartsOf, fileNameOf, leavesOf } from '../../message/body-parts.ts';
 import { decodeTransferEncoding } from '../../message/encoding/transfer-encoding.ts';
@@ -96,7 +96,7 @@ test('winmail.dat: a meeting with X.500 names or no parties: gets those of the h
   ]);
 });
 
-test('winmail.dat: any values under valid checksums: the view is made, and keeps a part', () => {
+test('winmail.dat: any values under valid checksums: the view is made, and keeps a part', async () => {
   const tags = [
     PLAIN,
     RTF,
@@ -142,5 +142,5 @@ test('winmail.dat: any values under valid checksums: the view is made, and keeps
     );
     assert.ok(text.length + files.length > 0);
   });
-  fc.assert(property, { numRuns: sampled(500) });
+  await fc.assert(property, { numRuns: sampled(500) });
 });

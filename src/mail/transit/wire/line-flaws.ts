@@ -14,7 +14,7 @@ export class LineFlaws {
   add(piece: Buffer): this {
     this.hasEightBit ||= !isAscii(piece);
     // From each line start to the last line end within reach: short lines are not visited one by one.
-    for (let start = -this.#lineBytes; !this.hasLongLine && piece.length > 0; ) {
+    for (let start = -this.#lineBytes; !this.hasLongLine && piece.length > 0;) {
       const from = Math.max(0, start);
       const reach = start + MAX_LINE_BYTES + 2;
       const lineFeed = piece.subarray(from, reach).lastIndexOf(LF);

@@ -98,7 +98,7 @@ function folded(line: string): string {
   if (line.length <= MAX_LINE_BYTES) return line;
   const text = line.replace(/[ \t]{80,}/g, ' ').replace(/[ \t]{1,80}$/, '');
   const lines: string[] = [];
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     const blank = start === 0 || ' \t'.includes(text.charAt(start)) ? '' : ' ';
     const room = MAX_LINE_BYTES - blank.length;
     const length = text.length - start <= room ? room : foldIn(text.slice(start, start + room + 1));

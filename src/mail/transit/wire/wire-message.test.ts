@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { isAscii } from 'node:buffer';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { piecesOf } from '../../../base/pieces.ts';
 import { decodeEncodedWords } from '../../message/encoding/encoded-word.ts';
 import { decodeTransferEncoding } from '../../message/encoding/transfer-encoding.ts';
@@ -52,7 +52,7 @@ test('wire message: any parts, cut anywhere: short lines, seven bits if wanted, 
     fc.integer({ min: 20, max: 2_000 }),
   ] as const;
   await fc.assert(
-    fc.asyncProperty(...all, async (each, preamble, isSevenBit, pieceBytes) => {
+    fc.property(...all, async (each, preamble, isSevenBit, pieceBytes) => {
       const text = multipart('mixed', each, preamble);
       const bytes = await mended(text, isSevenBit, pieceBytes);
       assert.ok(!isTooLong(bytes) && (!isSevenBit || isAscii(bytes)));
@@ -62,8 +62,8 @@ test('wire message: any parts, cut anywhere: short lines, seven bits if wanted, 
   );
 });
 
-test('wire message: lines around the limit, cut anywhere: those above 998 bytes are found', () => {
-  fc.assert(
+test('wire message: lines around the limit, cut anywhere: those above 998 bytes are found', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.constantFrom(0, 5, 997, 998, 999), { maxLength: 4 }),
       fc.integer({ min: 1, max: 1_100 }),
@@ -113,7 +113,7 @@ test('wire message: scraps of MIME in any order: without flaws nothing changes, 
   const types = ['multipart/mixed; boundary=b', 'message/rfc822'].map((type) => `Content-Type: ${type}`);
   const lines = fc.array(fc.constantFrom(...types, '', '', '--b', '--b--', 'To: "ü <(', 'ü', LONG), { size: 'medium' });
   await fc.assert(
-    fc.asyncProperty(lines, async (each) => {
+    fc.property(lines, async (each) => {
       await mended(`${each.join('\r\n')}\r\n`);
       const sound = `${each.filter((line) => line !== LONG).join('\r\n')}\r\n`;
       assert.equal((await mended(sound, false)).toString(), sound);

@@ -104,7 +104,7 @@ async function readFile(path: string, position: number, length: number): Promise
 
 async function readExactly(file: FileHandle, position: number, length: number): Promise<Buffer> {
   const bytes = Buffer.allocUnsafeSlow(length);
-  for (let filled = 0; filled < length; ) {
+  for (let filled = 0; filled < length;) {
     const { bytesRead } = await file.read(bytes, filled, length - filled, position + filled);
     if (bytesRead === 0) throw new Problem('SeedDamaged', 'Cannot read a seed: a file is shorter than it was');
     filled += bytesRead;

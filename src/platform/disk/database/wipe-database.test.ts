@@ -56,7 +56,7 @@ for (const [index, autoVacuum] of ['INCREMENTAL', 'INCREMENTAL', 'NONE'].entries
     const { writer, change, step, hasMarker } = usedDatabase(t, autoVacuum, SEED + index);
     const contents = () => writer.prepare('SELECT group_concat(id || text) AS text FROM item').get()?.['text'];
     assert.ok(hasMarker());
-    for (let [nextPage, isDone] = [0, false]; !isDone; ) {
+    for (let [nextPage, isDone] = [0, false]; !isDone;) {
       change(30, ['intact']);
       writer.exec('PRAGMA incremental_vacuum(8)');
       const before = contents();
@@ -134,7 +134,7 @@ test('database wipe: the copy is reopened: open connections keep their locks, an
   copyFileSync(seed.path, path);
   await storage.prepare();
   assert.ok(readFileSync(path).includes(MARKER));
-  for (let [nextPage, isDone] = [0, false]; !isDone; ) {
+  for (let [nextPage, isDone] = [0, false]; !isDone;) {
     const progress = await storage.wipeDatabase(WAL_RESTART, nextPage);
     assert.ok(progress !== undefined && 'nextPage' in progress, JSON.stringify(progress));
     ({ nextPage, isDone } = progress);

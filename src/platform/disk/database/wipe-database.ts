@@ -91,6 +91,6 @@ function readAt(descriptor: number, position: number, length: number): Buffer {
 }
 
 function writeAt(descriptor: number, position: number, bytes: Buffer): void {
-  for (let done = 0; done < bytes.length; )
+  for (let done = 0; done < bytes.length;)
     done += writeSync(descriptor, bytes, done, bytes.length - done, position + done);
 }

@@ -85,7 +85,7 @@ export class ThreadLogDevice implements LogDevice {
   append(name: string, position: number, chunks: readonly Uint8Array[]): Promise<void> {
     const bytes = new ByteQueue();
     for (const chunk of chunks) bytes.push(chunk);
-    for (let at = position; ; ) {
+    for (let at = position; ;) {
       const isSynced = bytes.length <= PIECE_BYTES;
       const { parts, length } = bytes.take(PIECE_BYTES);
       const written = this.#enqueue(

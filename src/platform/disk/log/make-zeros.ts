@@ -34,7 +34,7 @@ export async function makeZeros(path: string, sizeBytes: number): Promise<void> 
 async function writeZeros(path: string, sizeBytes: number, flags: number): Promise<void> {
   const file = await openOnPool(path, flags);
   try {
-    for (let at = 0; at < sizeBytes; ) {
+    for (let at = 0; at < sizeBytes;) {
       at += (await writeOnPool(file, ZEROS, 0, Math.min(ZEROS_BYTES, sizeBytes - at), at)).bytesWritten;
     }
     await fsyncOnPool(file);

@@ -107,7 +107,7 @@ export class FilePackDevice implements PackDevice {
     const run = this.#run;
     if (isLong || run?.pack !== pack || run.position + run.length !== position) this.#flush();
     if (isLong) return this.#appendLong({ pack, position, bytes: Buffer.from(bytes) });
-    for (let at = 0; at < bytes.length; ) at += this.#gather(pack, position + at, bytes.subarray(at));
+    for (let at = 0; at < bytes.length;) at += this.#gather(pack, position + at, bytes.subarray(at));
   }
 
   /** Returns how many of `bytes` the run had room for. */
@@ -297,7 +297,7 @@ export class FilePackDevice implements PackDevice {
       const writer = this.#writer;
       if (writer?.isReady === true && (isFullRun || writer.isBusy))
         return writer.write(this.#path(pack), position, bytes, `write ${nameOf(pack)}`);
-      for (let written = 0; written < bytes.length; ) {
+      for (let written = 0; written < bytes.length;) {
         written += writeSync(descriptor, bytes, written, bytes.length - written, position + written);
       }
     } catch (error) {

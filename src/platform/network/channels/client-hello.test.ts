@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { connect as tlsConnect } from 'node:tls';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HANG_LIMIT_MS } from '../../../base/testing/hang-limit.ts';
 import { createHelloReader, serverNameIn } from './client-hello.ts';
 
@@ -39,7 +39,7 @@ test('first message of TLS: cut anywhere, or with other bytes in it: never an er
   for (let length = 0; length < hello.length; length++)
     assert.ok([undefined, 'first.example'].includes(serverNameIn(hello.subarray(0, length))));
   const changes = fc.array(fc.tuple(fc.nat(300), fc.nat(255)), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(changes, (all) => {
       const changed = Buffer.from(hello);
       for (const [at, byte] of all) changed[at] = byte;

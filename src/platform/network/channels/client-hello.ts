@@ -74,7 +74,7 @@ export function serverNameIn(hello: Buffer): string | undefined {
     at += lengthBytes + message.readUIntBE(at, lengthBytes);
   }
   // After the total length of the extensions, each one has a type and a length.
-  for (at += 2; at + 4 <= message.length; ) {
+  for (at += 2; at + 4 <= message.length;) {
     const [type, end] = [message.readUInt16BE(at), at + 4 + message.readUInt16BE(at + 2)];
     if (end > message.length) return undefined;
     if (type === SERVER_NAME) return message.toString('latin1', at + 4 + NAME_HEAD_BYTES, end);

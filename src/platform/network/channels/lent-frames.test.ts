@@ -15,7 +15,7 @@ function framed(bytes: Buffer): Buffer {
 /** As a socket does, with at most `mostBytes` at once; returns where they were written. */
 function read({ reader }: LentFrames, stream: Buffer, mostBytes: () => number): Set<ArrayBufferLike> {
   const memory = new Set<ArrayBufferLike>();
-  for (let at = 0; at < stream.length; ) {
+  for (let at = 0; at < stream.length;) {
     const room = reader.buffer();
     memory.add(room.buffer);
     const copied = stream.copy(room, 0, at, at + mostBytes());

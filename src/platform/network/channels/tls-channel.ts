@@ -52,8 +52,7 @@ interface PendingFrame {
 
 /** The subject of a certificate of the cluster's authority. */
 export type Holder =
-  | { readonly host: string; readonly administrator?: never }
-  | { readonly host?: never; readonly administrator: string };
+  { readonly host: string; readonly administrator?: never } | { readonly host?: never; readonly administrator: string };
 
 /** The key of the peer's certificate, as in `Channel.remoteKey`; '' if it has none. */
 export function keyOf(socket: Socket): string {

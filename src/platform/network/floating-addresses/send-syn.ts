@@ -21,14 +21,11 @@ export interface TcpConnection {
  */
 export type SendSyn = (connection: TcpConnection, onEnded: (reopened?: net.Socket) => void) => Cancel;
 
-/** Node 24 has no `BoundSocket`. */
-export const CAN_SEND_SYN = CAN_SHARE_PORTS && 'BoundSocket' in net;
-
 const nothingToCancel: Cancel = () => undefined;
 
 export const sendSyn: SendSyn = ({ address, port, client, clientPort }, onEnded) => {
   // A client on this machine has seen its connection close, and its port may belong to a server by now.
-  if (!CAN_SEND_SYN || client.startsWith('127.') || client === '::1') return nothingToCancel;
+  if (!CAN_SHARE_PORTS || client.startsWith('127.') || client === '::1') return nothingToCancel;
   try {
     const socket = new net.Socket({ handle: new net.BoundSocket({ host: address, port, reusePort: true }) });
     socket.on('error', (error) => errorCode(error) === 'ECONNREFUSED' && onEnded());

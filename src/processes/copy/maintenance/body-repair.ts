@@ -77,7 +77,7 @@ export async function writeEntry(root: string, place: BodyPlace, entry: Buffer):
   const file: FileHandle = await open(join(root, packName(place.pack)), 'r+');
   try {
     if (!isDeepStrictEqual(bodyPlace(root, place.bodyId), place)) return;
-    for (let written = 0; written < entry.length; ) {
+    for (let written = 0; written < entry.length;) {
       written += (await file.write(entry, written, entry.length - written, place.position + written)).bytesWritten;
     }
     await file.datasync();

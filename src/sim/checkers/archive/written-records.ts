@@ -50,7 +50,7 @@ export class WrittenRecords {
   /** The records from the beginning of the log to `last`. Undefined if one of them was never seen. */
   branchTo(last: Pick<LogRecord, 'lsn' | 'crc'>): LogRecord[] | undefined {
     const branch: LogRecord[] = [];
-    for (let written = this.get(last); written !== undefined; ) {
+    for (let written = this.get(last); written !== undefined;) {
       const { record, previousLsn: lsn, previousChain: crc } = written;
       branch.push(record);
       if (lsn === 0) return branch.reverse();

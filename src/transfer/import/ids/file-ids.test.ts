@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_UID } from '../../../mail/limits.ts';
 import { DEFAULT_UIDL_FORMAT, parseUidlFormat } from '../../../mail/uidl-format.ts';
 import { folderWith, found, mail, mbox } from '../testing/old-files.ts';
@@ -36,7 +36,7 @@ test('file ids: the versions of dovecot-uidlist, however they were saved: give t
     ]);
 });
 
-test('file ids: a damaged list: is named, and gives no ids', () => {
+test('file ids: a damaged list: is named, and gives no ids', async () => {
   for (const list of ['3 N2\n', '3 V4294967296\n', '3 V1\n5 :a\n5 :b\n', '3 V1\n\0\0\n5 :b\n'])
     assert.match(
       String(idsIn({ ...FILES, 'dovecot-uidlist': list })),
@@ -51,7 +51,7 @@ test('file ids: a damaged list: is named, and gives no ids', () => {
       assert.match(String(error), /line \d+ is damaged/);
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('file ids: POP3 ids: a saved one comes first, then X-UIDL if wanted, then the format', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { ManualClock } from '../../../base/testing/manual-clock.ts';
 import { call, type Method } from '../../../base/wire/method.ts';
@@ -302,7 +302,7 @@ test('imported ids: any history of both servers: after an import no UID means tw
     minLength: 8,
     maxLength: 16,
   });
-  const property = fc.asyncProperty(steps, async (history) => {
+  const property = fc.property(steps, async (history) => {
     const { pass, listed, folder, addLocal, uidls } = await dovecotWorld();
     let old: { uid: number | undefined; subject: string }[] = [];
     const given = new Map<number, string>();

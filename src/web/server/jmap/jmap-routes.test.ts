@@ -104,7 +104,7 @@ test('JMAP over HTTP: requests past the announced limits: get the limit error, a
     await until(() => state.logins === open.length);
     assert.partialDeepStrictEqual(await json(post(path, ECHO)), { status: 429, limit });
     for (const request of open) request.destroy();
-    for (const signal = AbortSignal.timeout(HANG_LIMIT_MS); !(await post(path, ECHO)).ok; ) signal.throwIfAborted();
+    for (const signal = AbortSignal.timeout(HANG_LIMIT_MS); !(await post(path, ECHO)).ok;) signal.throwIfAborted();
   }
   assert.equal(traffic.requests.failed, 0);
 });

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { applyPatch, invertPatch } from '../client/patches.ts';
 import { email, mailbox, mailboxes, rights } from '../testing/fixtures.ts';
 import { canRun, deletesPermanently, planDestroy, planMark, planMove } from './plan.ts';
 
 const at = (folderId?: string) => ({ mailboxes, folderId, isOwn: true });
 
-test('webmail actions: any move: reaches its target, and undo restores folders and keywords', () => {
+test('webmail actions: any move: reaches its target, and undo restores folders and keywords', async () => {
   const ids = mailboxes.map(({ id }) => id);
   const cases = fc.record({
     folders: fc.subarray(ids, { minLength: 1 }),
@@ -15,7 +15,7 @@ test('webmail actions: any move: reaches its target, and undo restores folders a
     shown: fc.constantFrom(undefined, ...ids),
     target: fc.constantFrom(...mailboxes),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(cases, ({ folders, keywords, shown, target }) => {
       const before = email('a', folders, keywords);
       const patch = planMove(target, [before], at(shown)).get('a') ?? {};

@@ -19,7 +19,7 @@ export async function queryPage(cache: MailCache, args: object) {
 /** The results from position `start` to just before `end`, in as many requests as that takes. */
 export async function queryRange(cache: MailCache, args: object, start = 0, end = Infinity): Promise<EmailState[]> {
   const found = new Set<string>();
-  for (let position = start; position < end; ) {
+  for (let position = start; position < end;) {
     const limit = Math.min(limits.queryIds, end - position);
     const { ids } = await cache.call<QueryResponse>('Email/query', { sort, ...args, position, limit });
     if (ids.length === 0) break;

@@ -2,12 +2,11 @@
 import type { Store } from '../../parts/saving.ts';
 import { errorTexts } from '../../parts/texts/common.ts';
 import { actionLabels, t } from '../../parts/texts/mail.ts';
-import { TextField, useEdited } from '../../self-service/forms.tsx';
 import { t as sharing } from '../../parts/texts/sharing.ts';
-import { ownAccountId } from '../client/jmap.ts';
-import { openFolderShares } from './folder-shares.tsx';
+import { TextField, useEdited } from '../../self-service/forms.tsx';
 import { Actions } from '../actions/run.ts';
 import { canBecomeParent, type FolderNode, folderTree } from '../client/folder-tree.ts';
+import { ownAccountId } from '../client/jmap.ts';
 import type { MailCache } from '../client/mail-cache.ts';
 import { checkSet, JmapError } from '../client/responses.ts';
 import type { GetResponse, Mailbox, SetResponse } from '../client/types.ts';
@@ -18,6 +17,7 @@ import { confirmAction, openDialog } from '../ui/dialogs.tsx';
 import { pickFolder } from '../ui/folder-picker.tsx';
 import { navigate, parseRoute } from '../ui/routes.ts';
 import { showError, showToast } from '../ui/toasts.tsx';
+import { openFolderShares } from './folder-shares.tsx';
 
 async function setMailbox(cache: MailCache, args: object): Promise<void> {
   checkSet(await cache.call<SetResponse>('Mailbox/set', args));

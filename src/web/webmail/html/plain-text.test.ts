@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { htmlLimits } from './limits.ts';
 import { findLinks, termFinder, textBlocks } from './plain-text.ts';
 import { historyStart } from './quoted-headers.ts';
@@ -18,9 +18,9 @@ test('plain text: flowed lines: are joined, but not across quotes or the signatu
   assert.deepEqual(blocks('a \nb \n> c \n> d\n >e \n-- \nf', FLOWED), ['0:a b ', '1:c d', '0:>e \n-- \nf']);
 });
 
-test('plain text: any paragraph, wrapped anywhere with DelSp: is restored', () => {
+test('plain text: any paragraph, wrapped anywhere with DelSp: is restored', async () => {
   const pieces = fc.array(fc.string({ unit: fc.constantFrom('a', ' ', '>', 'ü') }));
-  fc.assert(
+  await fc.assert(
     fc.property(pieces, fc.nat(htmlLimits.quoteDepth), (start, depth) => {
       const lines = [...start, '.'].map((piece) => `${'>'.repeat(depth)} ${piece}`);
       assert.deepEqual(blocks(lines.join(' \r\n'), `${FLOWED}; delsp=yes`), [`${depth}:${start.join('')}.`]);

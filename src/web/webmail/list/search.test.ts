@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { mailboxes } from '../testing/fixtures.ts';
 import { parseSearch, type Scope, snippetParts } from './search.ts';
 
@@ -70,7 +70,7 @@ test('webmail search: an invalid value: is reported, not ignored', () => {
     assert.deepEqual(parse(`word ${invalidTerm}`), { invalidTerm });
 });
 
-test('webmail search: any input: gives a filter, or names a part of the input', () => {
+test('webmail search: any input: gives a filter, or names a part of the input', async () => {
   const unit = fc.constantFrom(
     '"',
     '-',
@@ -92,7 +92,7 @@ test('webmail search: any input: gives a filter, or names a part of the input', 
     const result = parseSearch(text, { mailboxes, labels });
     return 'invalidTerm' in result ? text.includes(result.invalidTerm) : !result.terms.includes('');
   };
-  fc.assert(fc.property(fc.string({ unit }), holds));
+  await fc.assert(fc.property(fc.string({ unit }), holds));
 });
 
 test('webmail search: a snippet: is decoded once, and only its marks are markup', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatAddress, isValidAddress, matchAddresses, parseAddresses } from './addresses.ts';
 
 /** An invalid entry starts with "!". */
@@ -32,7 +32,7 @@ const lists: Record<string, readonly [string, readonly string[]]> = {
 for (const [name, [text, expected]] of Object.entries(lists))
   test(`recipients: ${name}: nobody is lost or invented`, () => assert.deepEqual(read(text), expected));
 
-test('recipients: any formatted list: yields the same addresses', () => {
+test('recipients: any formatted list: yields the same addresses', async () => {
   const name = fc.string({ unit: fc.constantFrom(...Array.from('aÖ ,;"\'\\<>@()[].')) });
   const property = fc.property(fc.array(name), fc.constantFrom(', ', ';', '\r\n'), (names, separator) => {
     const list = names.map((each, index) => ({ name: each, email: `u${index}@a.test` }));
@@ -42,7 +42,7 @@ test('recipients: any formatted list: yields the same addresses', () => {
       list.map(({ email }) => email),
     );
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('completion: the starts of words: match in any order and without accents', () => {

@@ -134,7 +134,7 @@ test('drafts: the attachments are gone: the text is saved, and nothing is sent w
 test('autosave: an hour of typing: writes few versions, and fewer of a large draft', () => {
   const savesInAnHour = (sizeBytes: number): number => {
     let saves = 0;
-    for (let timeMs = 0; timeMs < 3_600_000; ) timeMs += saveIntervalMs(sizeBytes, ++saves);
+    for (let timeMs = 0; timeMs < 3_600_000;) timeMs += saveIntervalMs(sizeBytes, ++saves);
     return saves;
   };
   assert.deepEqual([2_000, 20_000_000].map(savesInAnHour), [17, 2]);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDocument } from 'htmlparser2';
 import { breakInQuote, replaceTextSignature, type TextNode, textToHtml, toPlainText } from './plain-text.ts';
 
@@ -26,9 +26,9 @@ test('text alternative: lists, links, quotes and tables: keep their meaning', ()
   );
 });
 
-test('text alternative: any plain text: survives a switch to rich text and back', () => {
+test('text alternative: any plain text: survives a switch to rich text and back', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', ' ', '\n', '<b>', '&amp;', '"') });
-  fc.assert(fc.property(text, (typed) => textOf(textToHtml(typed)) === typed));
+  await fc.assert(fc.property(text, (typed) => textOf(textToHtml(typed)) === typed));
 });
 
 test('signature: another sender: replaces it above the quote, unless it was edited', () => {
