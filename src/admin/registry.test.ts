@@ -120,7 +120,10 @@ test('registry: every row that a command returns has exactly its columns', async
   ];
   const key = { domain: 'a.test', selector: 's', algorithm: 'rsa', publicKey: '', signing: 'Auto', createdMs: 0 };
   cluster.copyAnswers['dkim-keys'] = [key];
-  Object.assign(cluster.copyAnswers, { delegates: ['1'], 'app-passwords': [{ name: 'Phone', createdMs: 0 }] });
+  Object.assign(cluster.copyAnswers, {
+    'mailbox-holders': { full: ['1'], read: [] },
+    'app-passwords': [{ name: 'Phone', createdMs: 0 }],
+  });
   Object.assign(cluster.copyAnswers, {
     'sieve-scripts': [{ name: 'a@example.test', text: 'keep;', isActive: true }],
     'sieve-config': { redirectsOutside: true },

@@ -44,6 +44,8 @@ async function readInThread(request: FileRequest, limits: DocumentLimits): Promi
   // A parser that waits for nothing uses no processor, so the thread's idle time counts too.
   const spentMs = (): number => processorMs() + worker.performance.eventLoopUtilization().idle;
   const endMs = spentMs() + limits.fileMs;
+  // The allocator keeps what a terminated thread has used, so one file must leave room for the next.
+  const mostBytes = Math.min(limits.memoryBytes, process.memoryUsage.rss() + limits.memoryBytes / 2);
   const answer = once(worker, 'message').then(
     ([text]) => text as FileText,
     () => FAILED,
@@ -52,7 +54,7 @@ async function readInThread(request: FileRequest, limits: DocumentLimits): Promi
   do {
     const text = await withTimeout(machineClock, extractorLimits.checkIntervalMs, answer);
     if (text !== undefined) return text;
-  } while (spentMs() < endMs && process.memoryUsage.rss() < limits.memoryBytes);
+  } while (spentMs() < endMs && process.memoryUsage.rss() < mostBytes);
   thread = undefined;
   await worker.terminate();
   return FAILED;

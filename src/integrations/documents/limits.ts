@@ -5,7 +5,7 @@ export const documentLimits = {
   /** CPU time, so that a busy machine makes no file unreadable. */
   fileMs: 20_000,
   messageMs: 60_000,
-  /** The resident memory of the whole process. */
+  /** The resident memory of the whole process. One file may add half of it. */
   memoryBytes: 640 * MIB,
   heapMib: 256,
   /** All that is unpacked from one attachment. */

@@ -36,7 +36,7 @@ test('extractor: messages at once: one process reads each, and exits when idle',
 });
 
 test('extractor: a PDF that inflates beyond the limit of memory: it is counted, and the next file is read', async (t) => {
-  const { search } = start(t, { memoryBytes: 320 * MIB, fileMs: Infinity });
+  const { search } = start(t, { memoryBytes: 480 * MIB, fileMs: Infinity });
   const bomb = pdfOf(Buffer.alloc(260 * MIB, ' ').fill('BT /F 9 Tf 9 9 Td (eagle) Tj ET', 0, 31));
   assert.deepEqual(await search(messageOf(bomb, LETTER)), { found: [true, false], isWhole: false });
 });
