@@ -2,7 +2,6 @@
  * The process of one job: runs its files with node:test, and writes one JSON event per line to file descriptor 3.
  * Its only argument is the job as JSON.
  */
-import { createHook } from 'node:async_hooks';
 import { writeSync } from 'node:fs';
 import { relative } from 'node:path';
 import { after, beforeEach, run } from 'node:test';
@@ -62,22 +61,7 @@ function expectExit(): void {
   setTimeout(() => failAsStillAlive(`the process outlives its last test, in ${current.file}`), exitLimitMs).unref();
 }
 
-/**
- * node:test follows every promise with an async hook, to attribute an uncaught error to a test. Tests on a simulated
- * clock create millions of promises, and take up to ten times as long with it. Without the hook, an uncaught error
- * still fails the job.
- */
-function skipNextAsyncHook(): void {
-  const prototype = Object.getPrototypeOf(createHook({})) as { enable: (this: unknown) => unknown };
-  const { enable } = prototype;
-  prototype.enable = function skip() {
-    prototype.enable = enable;
-    return this;
-  };
-}
-
 fc.configureGlobal({ seed: SEED });
-skipNextAsyncHook();
 const events = run({ files, isolation: 'none', timeout: timeoutMs });
 // A hook, because results are delivered only after the next test has begun.
 events.once('test:enqueue', () => beforeEach((t) => switchTo(relative('.', t.filePath ?? current.file))));
