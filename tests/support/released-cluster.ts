@@ -208,11 +208,17 @@ export async function assertMetrics(demo: Demo, release: string): Promise<void> 
   });
 }
 
+/** This user has full access to info@, which earlier releases did not list because it is in another storage group. */
+function isNew(address: string, folder: string): boolean {
+  return address === 'user1@example.test' && folder.startsWith('Other Users/info@example.test/');
+}
+
 /** With `maySkip`, the next UID of a folder may be higher than it was. */
 async function assertMailboxes(demo: Demo, expected: Mailboxes, maySkip: boolean): Promise<void> {
   for (const [address, mailbox] of Object.entries(expected)) {
     const found = await readMailbox(demo, address);
-    const folders = Object.entries(found.folders).map(([name, folder]) => {
+    const recorded = Object.entries(found.folders).filter(([name]) => name in mailbox.folders || !isNew(address, name));
+    const folders = recorded.map(([name, folder]) => {
       const before = mailbox.folders[name]?.uidNext ?? 0;
       return [name, maySkip ? { ...folder, uidNext: Math.min(folder.uidNext, before) } : folder];
     });
