@@ -100,7 +100,7 @@ export const searchMailbox = declareCommand({
       what: "Exports Anna's messages that contain the word.",
     },
     {
-      line: "Search-Mailbox -Mailboxes anna,bert -Recipients rival.example -Text 'falcon OR eagle'",
+      line: "Search-Mailbox -Mailboxes anna,bert -Recipients other.example -Text 'falcon OR eagle'",
       what: 'Counts their mail to that domain with either word, also in attachments.',
     },
   ],
