@@ -102,13 +102,17 @@ test('corpus: every sixth mail: attachments, subject and sender are those that p
       assert.deepEqual(ourAttachments(bytes, structure), theirs, name);
       attachments += theirs.length;
     }
-    // Subjects in an unstated 8-bit charset: they show U+FFFD, we guess.
-    if (other.subject !== undefined && !other.subject.includes('\u{fffd}')) {
+    // For text in an unstated 8-bit charset, postal-mime guesses, and the envelope keeps the bytes (raw-text.ts).
+    if (
+      other.subject !== undefined &&
+      !other.subject.includes('\u{fffd}') &&
+      structure.envelope.subject?.isWellFormed() !== false
+    ) {
       assert.equal(decodeEncodedWords(structure.envelope.subject ?? ''), other.subject, name);
       subjects += 1;
     }
     const from = structure.envelope.from[0];
-    if (other.from?.address && !other.from.address.includes('\u{fffd}'))
+    if (other.from?.address && from?.mailbox?.isWellFormed() !== false)
       assert.equal(`${from?.mailbox}@${from?.host}`, other.from.address, name);
   }
   assert.ok(
