@@ -234,6 +234,7 @@ test('directory: a disabled user forwards nothing outside, and an outage changes
   isDisabled = undefined;
   await world.failOver(FIRST);
   await world.deliverWaitingMail();
+  await story.run('Resume-MailboxAccess', { Identity: ANNA });
   assert.deepEqual([await story.suspended(), await receivers()], [[`${FRIEND} DisabledInDirectory`], stopped]);
 });
 

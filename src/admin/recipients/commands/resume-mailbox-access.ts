@@ -11,7 +11,7 @@ export const resumeMailboxAccess = declareCommand({
   name: 'Resume-MailboxAccess',
   synopsis: 'Puts all suspended app passwords, passkeys and forwardings of a mailbox back into effect.',
   description:
-    "Ends the suspensions of a password reset or a conversion. Check with Get-MailboxAccess first that none is an intruder's. While the account is disabled in the LDAP directory, its forwardings are suspended again.",
+    "Ends the suspensions of a password reset or a conversion. Check with Get-MailboxAccess first that none is an intruder's. While the account is disabled in the LDAP directory, its forwardings stay suspended.",
   parameters: () => z.strictObject({ Identity: mailboxIdentity }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
@@ -23,7 +23,7 @@ export const resumeMailboxAccess = declareCommand({
       guid: mailbox.guid,
       ...scopeOf(context),
     });
-    const nothing = `${mailbox.address} has nothing suspended, so nothing was changed`;
+    const nothing = `${mailbox.address} has nothing suspended by a reset or a conversion, so nothing was changed`;
     context.reportProgress(names.length === 0 ? nothing : printable(`No longer suspended: ${names.join(', ')}`));
   },
 });

@@ -34,7 +34,10 @@ export interface DirectoryAccount {
 export interface Suspensions {
   /** The suspended marks of what exists, and would otherwise be in effect. */
   of(mailboxId: number): readonly AccessMark[];
-  /** Ends the suspension of `wanted`, or without it of all. Returns the marks as they were. */
+  /**
+   * Ends the suspension of `wanted`, or without it of all. One by the directory stays while the directory decides about
+   * the account, because it could not renew it during an outage. Returns the marks as they were.
+   */
   confirm(mailboxId: number, source: ChangeSource, wanted?: Named): Promise<readonly AccessMark[]>;
   /** Stores the marks that are missing. */
   complete(mailboxId: number): Promise<void>;
@@ -61,7 +64,10 @@ export function suspensions(port: ChangePort): Suspensions {
     async confirm(mailboxId, source, wanted) {
       let ended: readonly AccessMark[] = [];
       await change(mailboxId, (state) => {
-        ended = suspendedOf(state, mailboxId).filter((mark) => wanted === undefined || isSame(mark, wanted));
+        const isInDirectory = directoryIdentity(state, mailboxId) !== undefined;
+        ended = suspendedOf(state, mailboxId).filter((mark) =>
+          wanted === undefined ? !(isInDirectory && mark.suspendedBy === 'directory') : isSame(mark, wanted),
+        );
         // The session that confirms may be an intruder's too, so the next reset suspends it again.
         const renewed = source !== 'administrator' && { sinceMs: Math.floor(state.wallMs) };
         return marksOf(state, mailboxId).map((mark) =>
@@ -86,9 +92,8 @@ export function suspensions(port: ChangePort): Suspensions {
       ),
     directoryAccount(mailboxId, site) {
       const { queries } = port.state();
-      const [mailbox, identity] = [queries.mailboxById(mailboxId), queries.identities.identityOf(mailboxId)];
-      if (mailbox?.credential !== null || identity === undefined || queries.access.isShared(mailboxId))
-        return undefined;
+      const [mailbox, identity] = [queries.mailboxById(mailboxId), directoryIdentity(port.state(), mailboxId)];
+      if (mailbox === undefined || identity === undefined) return undefined;
       if (!usersTargets(mailboxId).some((mark) => isOutside(mark, mailbox.address, site))) return undefined;
       return { identity, addresses: [mailbox.address, ...queries.aliasesOf(mailboxId)] };
     },
@@ -101,6 +106,12 @@ export function suspensions(port: ChangePort): Suspensions {
             ),
       ),
   };
+}
+
+/** Undefined unless the directory decides about the account. */
+function directoryIdentity({ queries }: Pick<PlanContext, 'queries'>, mailboxId: number): string | undefined {
+  if (queries.mailboxById(mailboxId)?.credential !== null || queries.access.isShared(mailboxId)) return undefined;
+  return queries.identities.identityOf(mailboxId);
 }
 
 /** The mailbox's marks after this cause has suspended what it applies to. */
