@@ -83,6 +83,8 @@ export class SimulatedCluster {
   activations = 0;
   /** An administrator has accepted a loss, so acknowledged data may be missing from then on. */
   isLossAccepted = false;
+  /** An owner without a successor was cut off from the keeper, which was therefore not healthy for it. */
+  wasLoneOwnerCutOff = false;
   readonly revertedCopies = new Set<string>();
 
   constructor(options: ClusterOptions) {
@@ -359,7 +361,7 @@ export class SimulatedCluster {
   }
 
   get mustKeepTwoMachines(): boolean {
-    return this.#options.keeper === 'healthy';
+    return this.#options.keeper === 'healthy' && !this.wasLoneOwnerCutOff;
   }
 
   get shareDisk(): SimulatedDisk {

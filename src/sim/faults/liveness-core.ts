@@ -65,6 +65,9 @@ export async function liveInCore(
   if (heir !== undefined)
     throw new Violation('L1', `${heir.name} may lead, and ${limitMs} ms later nobody serves: ${cluster.health()}`);
   cluster.story.tell('world', 'none of them may lead');
+  // An owner that reaches neither etcd nor the keeper asks to stop its log (K7), and nobody has claimed that log in its
+  // place. The request may succeed once everything is mended, and the copy then continues alone (case 31).
+  cluster.wasLoneOwnerCutOff ||= cluster.etcd !== undefined && cluster.group?.active === core.outside;
   return 'excused';
 }
 
