@@ -57,7 +57,7 @@ export async function liveInCore(
   cluster.story.tell('world', `only ${votes.join(' and ')} are mended`);
   cluster.network.healAll();
   cluster.power.attend(cluster.timing.graceMs);
-  leaveBroken(cluster, core.outside, random);
+  const isCutOff = leaveBroken(cluster, core.outside, random);
   for (const machine of [...core.hosts, cluster.hub]) mend(machine);
   cluster.keeper?.mend();
   if (await cluster.until(() => isServed(cluster, core), limitMs)) return 'lived';
@@ -67,17 +67,21 @@ export async function liveInCore(
   cluster.story.tell('world', 'none of them may lead');
   // An owner that reaches neither etcd nor the keeper asks to stop its log (K7), and nobody has claimed that log in its
   // place. The request may succeed once everything is mended, and the copy then continues alone (case 31).
-  cluster.wasLoneOwnerCutOff ||= cluster.etcd !== undefined && cluster.group?.active === core.outside;
+  cluster.wasLoneOwnerCutOff ||= isCutOff && cluster.etcd !== undefined && cluster.group?.active === core.outside;
   return 'excused';
 }
 
-function leaveBroken(cluster: SimulatedCluster, outside: string, random: Random): void {
+/** Returns whether the machine keeps running behind a cut. */
+function leaveBroken(cluster: SimulatedCluster, outside: string, random: Random): boolean {
   const host = cluster.hosts.find(({ name }) => name === outside);
   const ends = [...machinesOf(cluster), cluster.hub.name, CLIENTS].filter((end) => end !== outside);
   const cutOff = (): void => void cut(cluster, bothWays(outside, ends));
-  if (host === undefined) return cutOff();
-  host.isGivenUp = true;
-  oneOf(random, [() => host.kill(), () => host.losePower(), () => host.pause(false), cutOff])();
+  if (host !== undefined) host.isGivenUp = true;
+  const fault = host
+    ? oneOf(random, [() => host.kill(), () => host.losePower(), () => host.pause(false), cutOff])
+    : cutOff;
+  fault();
+  return fault === cutOff;
 }
 
 function isServed({ owner }: SimulatedCluster, { hosts }: SmallestCore): boolean {
