@@ -32,8 +32,9 @@ async function optimizeAndKill(demo: Demo, victim: string): Promise<void> {
   assert.ok(rows.filter((row) => row['Action'] === 'MoveMailbox').length >= USERS / 2 - 1);
 }
 
+/** The tests expect each storage group on a certain node, so a stalled machine must not cause a failover. */
 async function started(t: TestContext, start: DemoStart): Promise<Demo> {
-  const demo = await Demo.start(start);
+  const demo = await Demo.start({ ...start, takeover: 'long' });
   t.after(() => demo.stop());
   return demo;
 }

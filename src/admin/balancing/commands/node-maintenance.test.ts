@@ -71,6 +71,26 @@ test('Start-NodeMaintenance: without the witness, or of what is no node: refused
   await assert.rejects(start(cluster), { code: 'MaintenanceRefused', message: /do not form a quorum/ });
 });
 
+const PASSING_STATES: Readonly<Record<string, (cluster: FakeCluster, isSo: boolean) => void>> = {
+  reconnecting: (cluster, initializing) => cluster.changeView(SECOND, { initializing }),
+  'comparing logs': (cluster, resynchronizing) => cluster.changeView(SECOND, { resynchronizing }),
+  'catching up': (cluster, isSo) => {
+    cluster.group = { ...cluster.group, inSync: isSo ? [FIRST] : [FIRST, SECOND] };
+  },
+  'reporting late': (cluster, isSo) => (isSo ? cluster.silentHosts.add(SECOND) : cluster.silentHosts.clear()),
+};
+
+for (const [state, set] of Object.entries(PASSING_STATES)) {
+  test(`Start-NodeMaintenance: the other copy is ${state}: refused only if that lasts`, async () => {
+    const cluster = pair();
+    set(cluster, true);
+    cluster.meanwhile = [() => undefined];
+    await assert.rejects(start(cluster), { code: 'MaintenanceRefused', message: /no other node has a healthy copy/ });
+    cluster.meanwhile = [() => set(cluster, false)];
+    assert.deepEqual((await start(cluster)).rows, [{ Identity: GROUP, From: FIRST, To: SECOND }]);
+  });
+}
+
 test('Start-NodeMaintenance: the other node dies during the move: the command says not to switch off', async () => {
   const cluster = pair();
   cluster.onAskHost = () => {

@@ -29,7 +29,7 @@ export const startNodeMaintenance = declareCommand({
   name: 'Start-NodeMaintenance',
   synopsis: 'Empties a node, so that it can be updated, restarted or switched off.',
   description:
-    'Moves its active copies and floating addresses to other nodes, and keeps failbacks, moves and new copies away from it until Stop-NodeMaintenance. While it runs, it still votes and replicates, and takes over if no other node can. Refused if a storage group would have no healthy copy left, or the votes no quorum. If mail would be on one disk only while the node is off, as in a pair without a working witness log, or if it is the last front end or the only node that can hold a floating address, -Force is required; on a terminal you confirm instead. If the command is interrupted, run it again.',
+    'Moves its active copies and floating addresses to other nodes, and keeps failbacks, moves and new copies away from it until Stop-NodeMaintenance. While it runs, it still votes and replicates, and takes over if no other node can. Refused if a storage group would have no healthy copy left, or the votes no quorum; a copy that is catching up gets 30 seconds. If mail would be on one disk only while the node is off, as in a pair without a working witness log, or if it is the last front end or the only node that can hold a floating address, -Force is required; on a terminal you confirm instead. If the command is interrupted, run it again.',
   parameters: () =>
     z.strictObject({
       Identity: name('The node.'),
@@ -41,7 +41,7 @@ export const startNodeMaintenance = declareCommand({
     asks: false,
     describe: ({ Identity: identity }) => `Start maintenance of ${identity}`,
     consequence: async (context, { Identity: identity }) => {
-      const facts = await factsAbout(context, nodeCalled(context, identity));
+      const facts = await settledFactsAbout(context, nodeCalled(context, identity));
       const count = servedBy(facts, facts.host).length;
       const moves = `${count} active ${count === 1 ? 'copy moves' : 'copies move'} to other nodes`;
       return [moves, ...judgeMaintenance(facts).notes, ...risksOf(facts)].join('; ');
@@ -54,7 +54,7 @@ export const startNodeMaintenance = declareCommand({
   ],
   handler: async (context, { Identity: identity, Comment: reason, Force: acceptsRisks }) => {
     const host = nodeCalled(context, identity);
-    const facts = await factsAbout(context, host);
+    const facts = await settledFactsAbout(context, host);
     await context.changeRegister((document) => marked({ ...facts, document }, reason, acceptsRisks));
     for (const note of judgeMaintenance(facts).notes) context.reportProgress(note);
     for (const risk of risksOf(facts)) context.reportProgress(`Warning: ${risk}`);
@@ -71,7 +71,17 @@ export const startNodeMaintenance = declareCommand({
   },
 });
 
-/** Problem('NoQuorum') */
+/**
+ * On a busy site a copy may be reconnecting, or its host may report late. That passes before the administrator can
+ * look, so only an objection that outlasts it is a reason to refuse. Problem('NoQuorum')
+ */
+async function settledFactsAbout(context: AdminContext, host: string): Promise<MaintenanceFacts> {
+  const facts = await factsAbout(context, host);
+  if (judgeMaintenance(facts).objections.length === 0) return facts;
+  await untilFailedOver(context);
+  return await factsAbout(context, host);
+}
+
 async function factsAbout(context: AdminContext, host: string): Promise<MaintenanceFacts> {
   const [facts, votes, conditions] = await Promise.all([
     gatherFacts(context),
