@@ -47,7 +47,7 @@ export async function fileText({ bytes, charset }: AttachedFile, limits: FileLim
     async (open) => {
       try {
         if (depth > limits.depth) throw unreadable('it is nested too deeply');
-        await readFile(open(), found, readerAt(depth + 1), depth === 1 ? charset : undefined);
+        await readFile(await open(), found, readerAt(depth + 1), depth === 1 ? charset : undefined);
       } catch {
         // Besides their Problems, the parsers throw a RangeError for an offset outside the file.
         found.isWhole = false;

@@ -5,7 +5,7 @@ import type { DocumentLimits } from './limits.ts';
 export type FileLimits = Pick<DocumentLimits, 'characters' | 'unpackedBytes' | 'depth'>;
 
 /** Reads a file inside another one. It throws nothing: a failure clears `FoundText.isWhole`. */
-export type ReadInner = (open: () => Buffer) => Promise<void>;
+export type ReadInner = (open: () => Buffer | Promise<Buffer>) => Promise<void>;
 
 export class FoundText {
   text = '';

@@ -30,14 +30,15 @@ const OPEN_DOCUMENT_PART = /(?:^|\/)(?:content|styles)\.xml$/;
 const PIECE_BYTES = 64 * KIB;
 
 export async function readZip(bytes: Buffer, found: FoundText, readInner: ReadInner): Promise<void> {
-  const entries = zipEntries(bytes, found);
+  const entries = await zipEntries(bytes, found);
   const names = [...entries.keys()];
+  const mentions = async (name: string, text: string) => (await entries.get(name)?.())?.includes(text);
   if (entries.has('[Content_Types].xml') && names.some((name) => OFFICE_PART.test(name))) {
-    for (const open of named(entries, OFFICE_PART, OFFICE_TEMPLATE)) readXml(open(), OFFICE, found);
+    for (const open of named(entries, OFFICE_PART, OFFICE_TEMPLATE)) readXml(await open(), OFFICE, found);
     for (const open of named(entries, OFFICE_INNER_FILE)) await readInner(open);
-  } else if (entries.get('mimetype')?.().includes('application/vnd.oasis.opendocument')) {
-    if (entries.get('META-INF/manifest.xml')?.().includes('encryption-data')) throw unreadable('it is encrypted');
-    for (const open of named(entries, OPEN_DOCUMENT_PART)) readXml(open(), OPEN_DOCUMENT, found);
+  } else if (await mentions('mimetype', 'application/vnd.oasis.opendocument')) {
+    if (await mentions('META-INF/manifest.xml', 'encryption-data')) throw unreadable('it is encrypted');
+    for (const open of named(entries, OPEN_DOCUMENT_PART)) readXml(await open(), OPEN_DOCUMENT, found);
     for (const open of named(entries, /^Object \d+$/)) await readInner(open);
   } else {
     found.add(names.join('\n'));
@@ -45,7 +46,7 @@ export async function readZip(bytes: Buffer, found: FoundText, readInner: ReadIn
   }
 }
 
-function named(entries: ZipEntries, wanted: RegExp, except?: RegExp): (() => Buffer)[] {
+function named(entries: ZipEntries, wanted: RegExp, except?: RegExp): (() => Promise<Buffer>)[] {
   return [...entries].flatMap(([name, open]) => (wanted.test(name) && !except?.test(name) ? open : []));
 }
 

@@ -7,13 +7,15 @@ import { documentLimits } from '../limits.ts';
 import { zipEntries } from '../zip-entries.ts';
 
 const archive = readFileSync(new URL('./libreoffice.zip', import.meta.url));
-const entries = zipEntries(archive, new FoundText({ ...documentLimits, unpackedBytes: Infinity }));
+const entries = new Map<string, Buffer>();
+for (const [name, open] of await zipEntries(archive, new FoundText({ ...documentLimits, unpackedBytes: Infinity })))
+  entries.set(name, await open());
 
 export const SAMPLE_NAMES = [...entries.keys()];
 
 /** Each says "Prices agreed for Falcon", with a change of font inside the last word. */
 export function sample(name: string): Buffer {
-  return present(entries.get(name), `${name} is a sample`)();
+  return present(entries.get(name), `${name} is a sample`);
 }
 
 /** `declaredBytes` replaces the true size of each entry. */
