@@ -24,8 +24,6 @@ export function withEnvelope(item: OutlookItem, envelope: Envelope): OutlookItem
   const missing = (keys: PersonKeys, [first]: readonly EnvelopeAddress[]): Entry[] =>
     first?.host && !hasAddress(properties, keys) ? personEntries(keys, first) : [];
   const entries = [...missing(personKeys.author, envelope.from), ...missing(personKeys.sender, envelope.sender)];
-  if (properties.text(tags.subject) === undefined)
-    entries.push([tags.subject, textProperty(decodeEncodedWords(envelope.subject ?? ''))]);
   const sentMs = parseMessageDate(envelope.date ?? '');
   if (sentMs !== undefined && properties.timeMs(tags.sentAt) === undefined)
     entries.push([tags.sentAt, timeProperty(sentMs)]);
@@ -35,7 +33,12 @@ export function withEnvelope(item: OutlookItem, envelope: Envelope): OutlookItem
     const rows = [envelope.to, envelope.cc].flatMap((list, index) => list.flatMap((each) => rowOf(each, index + 1)));
     return rows.length > 0 ? rows : own;
   };
-  return { ...withProperties(item, entries), recipients };
+  return { ...withProperties(withSubject(item, envelope), entries), recipients };
+}
+
+export function withSubject(item: OutlookItem, { subject }: Envelope): OutlookItem {
+  if (item.properties.text(tags.subject) !== undefined) return item;
+  return withProperties(item, [[tags.subject, textProperty(decodeEncodedWords(subject ?? ''))]]);
 }
 
 /** An entry without a value removes the property. */

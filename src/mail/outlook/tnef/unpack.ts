@@ -8,12 +8,21 @@ import type { Envelope } from '../../message/header/envelope.ts';
 import type { MessageBytes } from '../../message/message-bytes.ts';
 import { type MessageStructure, type Part, parseMessage } from '../../message/mime.ts';
 import { type Body, bodyOf } from '../body.ts';
-import { type Conversion, classOf, hasClass, type OutlookItem } from '../item.ts';
+import { isChangedDate } from '../calendar/files.ts';
+import { type Conversion, classOf, hasClass, type OutlookAttachment, type OutlookItem } from '../item.ts';
 import { tnefLimits } from '../limits.ts';
 import { mimeMessageOf } from '../mime/message.ts';
+import { Properties } from '../properties.ts';
 import type { TnefBudget } from './budget.ts';
 import { readTnef } from './read-tnef.ts';
-import { isMeetingMail, NO_ADDRESS_BOOK, textProperty, withEnvelope, withProperties } from './stand-ins.ts';
+import {
+  isMeetingMail,
+  NO_ADDRESS_BOOK,
+  textProperty,
+  withEnvelope,
+  withProperties,
+  withSubject,
+} from './stand-ins.ts';
 
 export interface Unpacked {
   readonly bytes: Buffer;
@@ -30,7 +39,8 @@ export interface UnpackOptions {
   readonly editBody?: (body: Body) => Body;
 }
 
-const tags = { plainBody: 0x1000, rtfBody: 0x1009, htmlBody: 0x1013, nativeBody: 0x1016 };
+const tags = { plainBody: 0x1000, rtfBody: 0x1009, htmlBody: 0x1013, nativeBody: 0x1016, isPhoto: 0x7fff };
+const OBJECT_CLASSES = ['IPM.Appointment', 'IPM.Task', 'IPM.Contact', 'IPM.DistList'];
 
 /** Undefined if the part is not a TNEF stream, or cannot be converted. */
 export function unpackTnef(message: MessageBytes, part: Part, options: UnpackOptions): Unpacked | undefined {
@@ -49,16 +59,30 @@ export function unpackTnef(message: MessageBytes, part: Part, options: UnpackOpt
   };
   let item = isMeetingMail(tnef.item) && budget.spend('meetings') ? withEnvelope(tnef.item, envelope) : tnef.item;
   if (!/\.SMIME/i.test(classOf(item))) item = withBody(item, editBody(bodyOf(item, conversion)));
+  const isObject = OBJECT_CLASSES.some((each) => hasClass(item, each)) && budget.spend('meetings');
+  if (isObject) item = withItselfAttached(withSubject(item, envelope));
   try {
     const bytes = mimeMessageOf(item, conversion);
     const structure = parseMessage(bytes);
-    // A task, a contact or an unreadable meeting has more than its text and files.
-    const isShown = hasClass(item, 'IPM.Note') || hasClass(item, 'REPORT') || findCalendarPart(structure) !== undefined;
+    // A task request or an unreadable meeting has more than its text and files.
+    const isMail = hasClass(item, 'IPM.Note') || hasClass(item, 'REPORT');
+    const isShown = isMail || isObject || findCalendarPart(structure) !== undefined;
     return { bytes, structure, isComplete: isComplete && isShown };
   } catch (error) {
     if (isProblem(error, 'SourceDamaged') || isProblem(error, 'TooLarge')) return undefined;
     throw error;
   }
+}
+
+/** An attached item becomes an .ics or .vcf file. It comes last, so that the mail's files keep their part ids. */
+function withItselfAttached(item: OutlookItem): OutlookItem {
+  const isPart = (each: OutlookAttachment): boolean => isChangedDate(each) || each.properties.flag(tags.isPhoto);
+  const itself: OutlookAttachment = {
+    properties: new Properties(() => undefined),
+    content: () => undefined,
+    item: () => ({ ...item, attachments: () => item.attachments().filter(isPart) }),
+  };
+  return { ...item, attachments: () => [...item.attachments(), itself] };
 }
 
 function withBody(item: OutlookItem, { text, html }: Body): OutlookItem {

@@ -6,7 +6,7 @@ import { bodyPartsOf, fileNameOf, leavesOf } from '../../message/body-parts.ts';
 import { decodeTransferEncoding } from '../../message/encoding/transfer-encoding.ts';
 import { type Part, parseMessage } from '../../message/mime.ts';
 import { keys } from '../calendar/keys.ts';
-import { propertyTypes } from '../properties.ts';
+import { named, propertySets, propertyTypes } from '../properties.ts';
 import type { PlainItem } from '../testing/items.ts';
 import { compressedRtf } from '../testing/rtf.ts';
 import { fileOf, meetingOf, tnefOf, tnefPart, withCoverText } from '../testing/tnef.ts';
@@ -143,4 +143,24 @@ test('winmail.dat: any values under valid checksums: the view is made, and keeps
     assert.ok(text.length + files.length > 0);
   });
   await fc.assert(property, { numRuns: sampled(500) });
+});
+
+test('winmail.dat: an appointment, a task, a contact or a group: is offered as a file, itself or attached', () => {
+  const oneOff = Buffer.from(`${'00'.repeat(4)}812b1fa4bea310199d6e00dd010f540200000000`, 'hex');
+  const members = Buffer.concat([oneOff, Buffer.from('Bo\0SMTP\0bo@a.test\0')]);
+  for (const [kind, values, file, content] of [
+    ['Appointment', meetingOf('m', 3).values, 'Plan.ics', /^DTSTART:20270203T090000Z$.*^LOCATION:Room Seven$/ms],
+    ['Task', {}, 'Plan.ics', /^BEGIN:VTODO$/m],
+    ['Contact', { 14876: '+49 1' }, 'Plan.vcf', /^TEL;TYPE=CELL:\+49 1$/m],
+    ['DistList', { [named(propertySets.address, 0x8054)]: members }, 'Plan.vcf', /MEMBER:mailto:bo@a\.test$/m],
+  ] as const) {
+    const item = { values: { ...values, [CLASS]: `IPM.${kind}` }, attachments: [fileOf('a.txt', 'first')] };
+    const itself = covered('', item);
+    assert.deepEqual(itself.files, ['2_2 a.txt', `2_3 ${file}`]);
+    assert.doesNotMatch(itself.contents[1] ?? '', /^(METHOD|ATTACH|ATTENDEE)/m);
+    const attached = covered('', { values: {}, attachments: [{ item: { values: { ...item.values, 55: 'Plan' } } }] });
+    assert.deepEqual(attached.files, [`2_2 ${file}`]);
+    for (const { contents } of [itself, attached]) assert.match(contents.at(-1) ?? '', content);
+  }
+  assert.deepEqual(covered('', { values: { [CLASS]: 'IPM.Appointment' } }).files, ['2 winmail.dat']);
 });
