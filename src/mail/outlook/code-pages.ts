@@ -1,4 +1,7 @@
 /** Windows code pages, by which Outlook names character sets. */
+import { isAscii, isUtf8 } from 'node:buffer';
+import { decodeCharset } from '../message/encoding/charset.ts';
+import { isFormerDecoding } from '../message/encoding/former-decoding.ts';
 
 const CHARSETS: ReadonlyMap<number, string> = new Map([
   [932, 'shift_jis'],
@@ -48,7 +51,61 @@ const ANSI_CODE_PAGES: readonly (readonly [number, ...number[]])[] = [
   [1258],
 ];
 
+/** Further pairs of that kind, which 0.5.0 lacked. */
+const RARE_CODE_PAGES: typeof ANSI_CODE_PAGES = [
+  [936, 20_936, 50_227, 51_936],
+  [949, 20_949],
+  [1250, 852],
+  [1256, 708, 720],
+];
+
 /** The code page of the 8-bit strings in an item that states `codePage`. ASCII and Unicode do not tell. */
 export function ansiCodePage(codePage: number | undefined): number | undefined {
-  return codePage === undefined ? undefined : ANSI_CODE_PAGES.find((group) => group.includes(codePage))?.[0];
+  return (
+    pageAmong(ANSI_CODE_PAGES, codePage) ?? (isFormerDecoding() ? undefined : pageAmong(RARE_CODE_PAGES, codePage))
+  );
+}
+
+/**
+ * Each code page, followed by its locales (MS-LCID 2.2). A number below 0x400 is a language in all its other regions.
+ * English is left out, because computers with any code page run in it.
+ */
+const LOCALES: typeof ANSI_CODE_PAGES = [
+  [874, 0x1e],
+  [932, 0x11],
+  [936, 0x04],
+  [949, 0x12],
+  [950, 0x404, 0xc04, 0x1404, 0x7c04],
+  [1250, 0x05, 0x0e, 0x15, 0x18, 0x1a, 0x1b, 0x1c, 0x24, 0x42],
+  [1251, 0x02, 0x19, 0x22, 0x23, 0x28, 0x2f, 0x3f, 0x40, 0x44, 0x50, 0x6d, 0x85],
+  [1251, 0x82c, 0x843, 0xc1a, 0x1c1a, 0x201a, 0x281a, 0x301a],
+  [1252, 0x03, 0x06, 0x07, 0x0a, 0x0b, 0x0c, 0x0f, 0x10, 0x13, 0x14, 0x16, 0x1d, 0x2d, 0x36, 0x38, 0x56],
+  [1253, 0x08],
+  [1254, 0x1f, 0x2c, 0x43],
+  [1255, 0x0d],
+  [1256, 0x01, 0x20, 0x29, 0x80, 0x8c],
+  [1257, 0x25, 0x26, 0x27],
+  [1258, 0x2a],
+];
+
+export function codePageOfLocale(locale: number | undefined): number | undefined {
+  if (locale === undefined || isFormerDecoding()) return undefined;
+  return pageAmong(LOCALES, locale & 0xffff, 1) ?? pageAmong(LOCALES, locale & 0x3ff, 1);
+}
+
+function pageAmong(groups: typeof ANSI_CODE_PAGES, wanted: number | undefined, fromIndex = 0): number | undefined {
+  return wanted === undefined ? undefined : groups.find((group) => group.includes(wanted, fromIndex))?.[0];
+}
+
+const UTF8 = 65_001;
+const DOUBLE_BYTE_PAGES: readonly (number | undefined)[] = [932, 936, 949, 950];
+
+/** For an 8-bit string whose code page is only inferred. Some programs write UTF-8 there. */
+export function decodeInferred(bytes: Buffer, codePage: number | undefined): string {
+  if (isFormerDecoding()) return decodeCharset(bytes, charsetOf(codePage));
+  const text = isUtf8(bytes) ? bytes.toString() : undefined;
+  // A short East Asian word can be valid UTF-8 by chance, and then gives a row of two-byte letters.
+  const isChance = DOUBLE_BYTE_PAGES.includes(codePage) && !/[^\0-\u07ff]|[a-z][À-ž]|[À-ž][a-z]/.test(text ?? '');
+  if (text !== undefined && (isAscii(bytes) || !isChance)) return text;
+  return decodeCharset(bytes, codePage === UTF8 ? undefined : charsetOf(codePage));
 }

@@ -3,8 +3,7 @@
  * `/o=Firm/ou=First Group/cn=Recipients/cn=anna`, and only sometimes stores the mail address beside the name.
  */
 import { parseAddress } from '../address.ts';
-import { decodeCharset } from '../message/encoding/charset.ts';
-import { charsetOf } from './code-pages.ts';
+import { decodeInferred } from './code-pages.ts';
 import type { Conversion } from './item.ts';
 import type { Properties, PropertyKey } from './properties.ts';
 
@@ -90,7 +89,7 @@ function readEntryId(
   if (provider !== ONE_OFF_PROVIDER) return undefined;
   const texts = bytes.subarray(ONE_OFF_TEXTS_AT);
   const isUnicode = (bytes.readUInt16LE(22) & ONE_OFF_IS_UNICODE) !== 0;
-  const decoded = isUnicode ? texts.toString('utf16le').toWellFormed() : decodeCharset(texts, charsetOf(codePage()));
+  const decoded = isUnicode ? texts.toString('utf16le').toWellFormed() : decodeInferred(texts, codePage());
   const [name, _addressType, address] = decoded.split('\0', 3);
   return { name, address };
 }

@@ -1,6 +1,6 @@
 /** Typed access to the properties of an Outlook item (MS-OXCDATA 2.11), whether a PST file or winmail.dat has them. */
 import { decodeCharset } from '../message/encoding/charset.ts';
-import { ansiCodePage, charsetOf } from './code-pages.ts';
+import { ansiCodePage, charsetOf, codePageOfLocale, decodeInferred } from './code-pages.ts';
 
 /** The id of a tagged property, or the result of `named`. */
 export type PropertyKey = number | string;
@@ -55,6 +55,7 @@ export interface RawProperty {
 export const propertySets = {
   mapi: '00020328-0000-0000-c000-000000000046',
   publicStrings: '00020329-0000-0000-c000-000000000046',
+  internetHeaders: '00020386-0000-0000-c000-000000000046',
   appointment: '00062002-0000-0000-c000-000000000046',
   task: '00062003-0000-0000-c000-000000000046',
   address: '00062004-0000-0000-c000-000000000046',
@@ -82,6 +83,7 @@ export function guidText(bytes: Buffer): string {
 
 const MESSAGE_CODE_PAGE = 0x3ffd;
 const INTERNET_CODE_PAGE = 0x3fde;
+const LOCALE = 0x3ff1;
 /** From 1601, where a FILETIME begins, to 1970. */
 export const FILETIME_EPOCH_MS = 11_644_473_600_000;
 /** Outlook stores 1 January 4501, in local time, for "no date". */
@@ -103,11 +105,11 @@ export class Properties {
 
   /** The code page of 8-bit strings. */
   codePage(): number | undefined {
-    return (
-      ansiCodePage(this.number(MESSAGE_CODE_PAGE)) ??
-      ansiCodePage(this.number(INTERNET_CODE_PAGE)) ??
-      this.#inheritedCodePage()
-    );
+    return this.#statedCodePage() ?? codePageOfLocale(this.number(LOCALE)) ?? this.#inheritedCodePage();
+  }
+
+  #statedCodePage(): number | undefined {
+    return ansiCodePage(this.number(MESSAGE_CODE_PAGE)) ?? ansiCodePage(this.number(INTERNET_CODE_PAGE));
   }
 
   raw(key: PropertyKey): RawProperty | undefined {
@@ -124,8 +126,10 @@ export class Properties {
     if (type === propertyTypes.unicode)
       return values.map((value) => beforeNul(value.toString('utf16le')).toWellFormed());
     if (type !== propertyTypes.string8) return [];
-    const charset = charsetOf(this.codePage());
-    return values.map((value) => beforeNul(decodeCharset(value, charset)));
+    const stated = charsetOf(this.#statedCodePage());
+    return values.map((value) =>
+      beforeNul(stated === undefined ? decodeInferred(value, this.codePage()) : decodeCharset(value, stated)),
+    );
   }
 
   /** Integers are signed, as in MAPI. */

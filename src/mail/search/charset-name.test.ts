@@ -11,7 +11,7 @@ test('charset names: in any spelling: the charset that is meant', () => {
     ['93fa967b', '日本', 'Shift_JIS SHIFT-JIS ShiftJIS sjis x-sjis CP932 windows-31j MS_Kanji'],
     ['1b2442467c4b5c1b2842', '日本', 'ISO-2022-JP iso2022jp'],
     ['c6fccbdc', '日本', 'EUC-JP eucjp x-euc-jp'],
-    ['c7d1', '한', 'EUC-KR euckr ks_c_5601-1987 cp949'],
+    ['c7d18c63', '한똠', 'EUC-KR euckr ks_c_5601-1987 cp949'],
     ['d6d0', '中', 'GB18030 gb-18030 GBK GB2312 cp936'],
     ['a4a4', '中', 'Big5 BIG-5 big5-hkscs cp950'],
     ['81', 'ü', 'CP850 ibm437'],

@@ -3,6 +3,7 @@
  * `ShiftJIS`), so only letters and digits are compared.
  */
 import iconv from 'iconv-lite';
+import { isKnownCharset } from '../message/encoding/charset.ts';
 
 /** Throws a TypeError when the bytes are not in the charset. */
 export type StrictDecoder = (bytes: Uint8Array) => string;
@@ -25,17 +26,12 @@ export const CHARSET_NAMES: readonly string[] = [
   'Big5',
 ];
 
-/** Aliases whose letters match none of the names above, and that TextDecoder does not know either. */
+/** Aliases whose letters match none of the names above, and that iconv-lite does not know, or reads as 7-bit. */
 const OTHER_NAMES: readonly (readonly [string, string])[] = [
   ['usascii', 'utf-8'],
   ['ascii', 'utf-8'],
   ['ansix341968', 'utf-8'],
-  ['cp932', 'shift_jis'],
-  ['cp936', 'gbk'],
-  ['cp949', 'euc-kr'],
   ['uhc', 'euc-kr'],
-  ['cp950', 'big5'],
-  ['koi8', 'koi8-r'],
 ];
 
 const labels = new Map<string, string>([
@@ -49,29 +45,11 @@ const MAX_NAME_CHARACTERS = 64;
 export function charsetNamed(name: string): StrictDecoder | undefined {
   if (name.length > MAX_NAME_CHARACTERS) return undefined;
   const letters = lettersOf(name);
-  const label = labels.get(letters) ?? [name, letters].find(isLabel);
-  if (label !== undefined) {
-    const decoder = new TextDecoder(label, { fatal: true });
-    return (bytes) => decoder.decode(bytes);
-  }
-  // UTF-7 and code pages that TextDecoder lacks (CP437, CP850). iconv-lite never rejects input. Its other names are
-  // encodings of bytes.
-  return /^(?:utf7$|cp|ibm|win|mac)/.test(letters) && iconv.encodingExists(letters)
-    ? (bytes) => iconv.decode(bytes, letters)
-    : undefined;
+  const label =
+    labels.get(letters) ?? [name, letters].find((each) => isKnownCharset(each) && iconv.encodingExists(each));
+  return label === undefined ? undefined : (bytes) => iconv.decode(bytes, label, { fatal: true });
 }
 
 function lettersOf(name: string): string {
   return name.toLowerCase().replace(/[^a-z0-9]/g, '');
-}
-
-function isLabel(label: string): boolean {
-  try {
-    new TextDecoder(label);
-    return true;
-  } catch (error) {
-    // TextDecoder throws a RangeError for an unknown name, and offers no other way to check one.
-    if (error instanceof RangeError) return false;
-    throw error;
-  }
 }

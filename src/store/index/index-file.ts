@@ -7,9 +7,9 @@ import { INDEX_CACHE_KIB } from '../limits.ts';
 
 /**
  * Raised whenever the tables change, or a message's words are made in another way: search-fold.ts, search-words.ts,
- * decoded-text.ts, and the extraction of attachments. A file of another version is discarded, and built again.
+ * decoded-text.ts, charset.ts, and the extraction of attachments. A file of another version is built again.
  */
-export const INDEX_VERSION = 6;
+export const INDEX_VERSION = 7;
 
 /** Whether a body contains a text. For a message with a head, the higher verdict of head and body counts. */
 export const VERDICT = { absent: 0, open: 1, found: 2 } as const;

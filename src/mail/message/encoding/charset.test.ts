@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { decodeCharset, decodeRawText } from './charset.ts';
+import iconv from 'iconv-lite';
+import { decodeCharset, decodeCharsetInPieces, decodeRawText } from './charset.ts';
 import { rawText } from './raw-text.ts';
 
-test('charset: names of TextDecoder, of iconv-lite, of nobody: text in every case', () => {
+test('charset: known and unknown names: text in every case', () => {
   assert.equal(decodeCharset(Buffer.from([0xe4]), 'ISO-8859-1'), 'ä');
   assert.equal(decodeCharset(Buffer.from([0x84]), 'cp437'), 'ä');
   assert.equal(decodeCharset(Buffer.from('+AOQ-'), 'utf-7'), 'ä');
@@ -66,4 +67,22 @@ test('charset: any bytes in any charset: a text, never an error', async () => {
       assert.ok(decodeCharset(bytes, charset).isWellFormed());
     }),
   );
+});
+
+test('charset: East Asian and Arabic code pages: every character is decoded, also in pieces', () => {
+  const syllables = Array.from({ length: 11_172 }, (_, at) => String.fromCharCode(0xac00 + at)).join('');
+  const korean = iconv.encode(syllables, 'cp949');
+  for (const name of ['ks_c_5601-1987', 'euc-kr', 'cp949', 'x-windows-949']) {
+    assert.equal(decodeCharset(korean, name), syllables, name);
+    assert.equal([...decodeCharsetInPieces(korean, name, 999)].join(''), syllables, name);
+  }
+  for (const [names, hex, text] of [
+    ['euc-kr cp51949', '8c63b9e6', '똠방'],
+    ['big5 big5-hkscs', '9def', '嘅'],
+    ['cp51936 x-cp20936 windows-20936', 'd6d0cec4', '中文'],
+    ['cp708 asmo-708', 'd3e4c7e5', 'سلام'],
+    ['cp10007', '8fe0', 'Па'],
+    ['iso-2022-jp', '1b244225220d0a41', 'ア\r\nA'],
+  ] as const)
+    for (const name of names.split(' ')) assert.equal(decodeCharset(Buffer.from(hex, 'hex'), name), text, name);
 });

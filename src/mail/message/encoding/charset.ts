@@ -1,14 +1,15 @@
 /**
- * Decodes bytes in a named charset. TextDecoder knows most names (and the stateful ISO-2022-JP), and iconv-lite adds
- * CP437, CP850, VISCII and UTF-7. Nothing throws: invalid input becomes U+FFFD, and an unknown charset is read as UTF-8
- * if that is valid, otherwise as Windows-1252.
+ * Decodes bytes in a named charset with iconv-lite, because Node's TextDecoder garbles Korean and Hong Kong Chinese.
+ * Nothing throws: invalid input becomes U+FFFD, and an unknown charset is read as UTF-8 if that is valid, otherwise as
+ * Windows-1252.
  */
 
 import { isUtf8 } from 'node:buffer';
 import iconv from 'iconv-lite';
 import { asBuffer } from '../../../base/bytes.ts';
+import { formerDecoder, isFormerDecoding } from './former-decoding.ts';
 import { rawTextBytes } from './raw-text.ts';
-import { decodeHz, decodeIso2022Kr } from './shifted-charset.ts';
+import { decodeHz, decodeIso2022Kr, withClosedRuns } from './shifted-charset.ts';
 
 /**
  * The size of the decoder cache. There are fewer real charsets, but names from messages must not grow it without limit.
@@ -19,7 +20,6 @@ const MAX_CHARSET_NAME_CHARACTERS = 64;
 type Decode = (bytes: Uint8Array) => string;
 
 const decoders = new Map<string, Decode>();
-const windows1252 = new TextDecoder('windows-1252');
 
 /**
  * `charset` is the name in the message. For undefined, us-ascii and unknown names, it guesses between UTF-8 and
@@ -28,6 +28,7 @@ const windows1252 = new TextDecoder('windows-1252');
 export function decodeCharset(bytes: Uint8Array, charset: string | undefined): string {
   const label = (charset ?? '').trim().toLowerCase();
   if (saysNothing(label)) return decodeUnlabelled(bytes);
+  if (isFormerDecoding()) return findDecoder(label)(bytes);
   let decode = decoders.get(label);
   if (decode === undefined) {
     decode = findDecoder(label);
@@ -61,9 +62,8 @@ export function* decodeCharsetInPieces(
 function streamDecoder(name: string): { write(bytes: Buffer): string; end(): string | undefined } {
   const shifted = SHIFTED.get(name);
   if (shifted !== undefined) return { write: shifted, end: () => '' };
-  const decoder = textDecoder(name);
-  if (decoder === undefined) return iconv.getDecoder(name);
-  return { write: (bytes) => decoder.decode(bytes, { stream: true }), end: () => decoder.decode() };
+  const decoder = iconv.getDecoder(name);
+  return { write: (bytes) => decoder.write(repaired(bytes, name)), end: () => decoder.end() };
 }
 
 /** False where `decodeCharset` guesses. */
@@ -79,7 +79,7 @@ function saysNothing(label: string): boolean {
 /** Decodes text that has no declared charset. */
 function decodeUnlabelled(bytes: Uint8Array): string {
   if (isUtf8(bytes)) return asBuffer(bytes).toString('utf8');
-  return windows1252.decode(bytes);
+  return iconv.decode(bytes, 'windows-1252');
 }
 
 /**
@@ -126,7 +126,7 @@ const SHIFTED = new Map<string, Decode>([
   ['hz', decodeHz],
 ]);
 
-/** Names that real mail has and neither decoder knows. */
+/** Names that real mail has and iconv-lite does not know. */
 const ALIASES: readonly (readonly [RegExp, string])[] = [
   [/^(?:utf[-_ ]?8.*|cp65001)$/, 'utf-8'],
   [/^(?:iso-?2022-?jp.*|cp5022\d)$/, 'iso-2022-jp'],
@@ -139,29 +139,44 @@ const ALIASES: readonly (readonly [RegExp, string])[] = [
   [/^gb-?18030.*$/, 'gb18030'],
 ];
 
+/** Windows code pages that iconv-lite has under another name, or as a part of a larger charset. */
+const CODE_PAGES: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    'iso-8859-6': [708],
+    shift_jis: [10_001],
+    big5: [10_002],
+    'euc-kr': [10_003, 20_949, 51_949],
+    'euc-jp': [20_932, 51_932],
+    gbk: [10_008, 20_936, 51_936],
+    macgreek: [10_006],
+    maccyrillic: [10_007],
+    macromania: [10_010],
+    macukraine: [10_017],
+    maccenteuro: [10_029],
+    maciceland: [10_079],
+    macturkish: [10_081],
+    maccroatian: [10_082],
+  }).flatMap(([name, pages]) => pages.map((page) => [String(page), name] as const)),
+);
+
 function* spellings(label: string): Generator<string> {
   yield label;
   const bare = label.replace(/^["' ]+|["' ]+$/g, '').replace(/^x-/, '');
   yield bare;
   for (const [pattern, name] of ALIASES) if (pattern.test(bare)) yield bare.replace(pattern, name);
+  const page = CODE_PAGES.get(bare.replace(/^(?:(?:ms-?)?cp|windows)[-_ ]?/, ''));
+  if (page !== undefined && !isFormerDecoding()) yield page;
 }
 
 function knownDecoder(label: string): Decode | undefined {
-  const decoder = textDecoder(label);
-  if (decoder !== undefined) return (bytes) => decoder.decode(bytes);
-  if (!NOT_CHARSETS.has(label) && iconv.encodingExists(label)) return (bytes) => iconv.decode(bytes, label);
-  return undefined;
+  const former = isFormerDecoding() ? formerDecoder(label) : undefined;
+  if (former !== undefined || NOT_CHARSETS.has(label) || !iconv.encodingExists(label)) return former;
+  return (bytes) => iconv.decode(repaired(bytes, label), label);
+}
+
+function repaired(bytes: Uint8Array, label: string): Uint8Array {
+  return /2022.?jp/.test(label) ? withClosedRuns(bytes) : bytes;
 }
 
 /** Names that iconv-lite accepts although they are encodings of bytes, and not charsets. */
 const NOT_CHARSETS = new Set(['base64', 'hex', 'binary', 'utf-7-imap', 'utf7imap']);
-
-function textDecoder(label: string): InstanceType<typeof TextDecoder> | undefined {
-  try {
-    return new TextDecoder(label);
-  } catch (error) {
-    // TextDecoder throws a RangeError for an unknown name, and offers no other way to check one.
-    if (error instanceof RangeError) return undefined;
-    throw error;
-  }
-}

@@ -32,7 +32,7 @@ export function decodeEncodedWords(text: string): string {
     const between = text.slice(plainStart, position);
     // Blanks between two encoded words belong to the encoding, not to the text (RFC 2047 6.2).
     const adjacent = run !== undefined && between.trim() === '';
-    // Words in a shifted charset are not joined: each begins and ends in ASCII, and TextDecoder treats two adjacent
+    // Words in a shifted charset are not joined: each begins and ends in ASCII, and the decoder treats two adjacent
     // shift sequences as an error.
     if (run !== undefined && adjacent && run.charset === word.charset && !isShiftedCharset(word.charset))
       run.chunks.push(word.bytes);

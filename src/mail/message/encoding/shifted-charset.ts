@@ -1,7 +1,9 @@
 /**
- * Decodes ISO-2022-KR (RFC 1557) and HZ (RFC 1843), which neither TextDecoder nor iconv-lite knows. Both are ASCII with
- * delimited runs of two-byte characters. With the high bit set, a run is EUC-KR or GBK, which TextDecoder reads.
+ * Decodes ISO-2022-KR (RFC 1557) and HZ (RFC 1843), which iconv-lite lacks, and repairs ISO-2022-JP. All are ASCII with
+ * delimited runs of two-byte characters. With the high bit set, a run of the first two is EUC-KR or GBK.
  */
+import iconv from 'iconv-lite';
+import { asBuffer } from '../../../base/bytes.ts';
 
 const ESCAPE = 0x1b;
 const SHIFT_OUT = 0x0e;
@@ -11,8 +13,13 @@ const LF = 0x0a;
 /** The length of ESC $ ) C, which appears once at the start and designates the charset of the runs. */
 const DESIGNATION_BYTES = 4;
 
-const eucKr = new TextDecoder('euc-kr');
-const gbk = new TextDecoder('gbk');
+const ESC = String.fromCharCode(ESCAPE);
+const OPEN_RUN = new RegExp(`${ESC}\\$[@B][^${ESC}\\r\\n]*(?=[\\r\\n])`, 'g');
+
+/** Ends each run of ISO-2022-JP with its line (RFC 1468). Some senders do not, which garbles the next lines. */
+export function withClosedRuns(bytes: Uint8Array): Uint8Array {
+  return Buffer.from(asBuffer(bytes).toString('latin1').replace(OPEN_RUN, `$&${ESC}(B`), 'latin1');
+}
 
 export function decodeIso2022Kr(bytes: Uint8Array): string {
   const output = new Uint8Array(bytes.length);
@@ -25,7 +32,7 @@ export function decodeIso2022Kr(bytes: Uint8Array): string {
     else if (byte === ESCAPE) index += DESIGNATION_BYTES - 1;
     else output[length++] = byte > 0x20 ? byte | highBit : byte;
   }
-  return eucKr.decode(output.subarray(0, length));
+  return iconv.decode(output.subarray(0, length), 'euc-kr');
 }
 
 export function decodeHz(bytes: Uint8Array): string {
@@ -44,7 +51,7 @@ export function decodeHz(bytes: Uint8Array): string {
       else highBit = next;
     }
   }
-  return gbk.decode(output.subarray(0, length));
+  return iconv.decode(output.subarray(0, length), 'gbk');
 }
 
 /** The bytes that may follow a tilde: `{` and `}` around a run, a literal tilde, and a soft line break. */

@@ -25,7 +25,7 @@ export function uidOf(properties: Properties, startMs: number | undefined): stri
   // All mails about one meeting of Schedule+ have its number, but each has its own search key.
   const number = properties.number(olderKeys.id);
   if (id === undefined && number && number !== -1) return `schedule-plus-${number >>> 0}`;
-  return derivedUid(properties, [subjectOf(properties), startMs]);
+  return derivedUid(properties, () => [subjectOf(properties), startMs]);
 }
 
 function statedUid(id: Buffer): string {

@@ -4,8 +4,7 @@
  */
 import { isProblem } from '../../../base/problem.ts';
 import { DAY_MS, MINUTE_MS } from '../../../base/units.ts';
-import { decodeCharset } from '../../message/encoding/charset.ts';
-import { charsetOf } from '../code-pages.ts';
+import { decodeInferred } from '../code-pages.ts';
 import { startOfDay } from '../objects/common-fields.ts';
 import { FieldReader } from '../objects/field-reader.ts';
 import { FILETIME_EPOCH_MS } from '../properties.ts';
@@ -163,7 +162,7 @@ function readChange(reader: FieldReader, codePage: number | undefined): ChangedD
     if (field === 'subject' || field === 'location') {
       // The length comes twice, first with a terminator that is not stored.
       reader.u16();
-      change[field] = decodeCharset(reader.bytes(reader.u16()), charsetOf(codePage));
+      change[field] = decodeInferred(reader.bytes(reader.u16()), codePage);
     } else if (field === undefined) reader.u32();
     else change[field] = reader.i32();
   }

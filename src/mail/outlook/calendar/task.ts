@@ -36,7 +36,10 @@ export function taskText(item: OutlookItem, conversion: Conversion): string {
     conversion.remark(`its assignment to ${listedNames([properties.text(taskKeys.owner) ?? ''])} is left out`);
   const lines = [
     // Outlook leaves a copy behind for each completed date of a series.
-    line('UID', derivedUid(properties, [title, dueMs])),
+    line(
+      'UID',
+      derivedUid(properties, () => [subjectOf(properties), dueMs]),
+    ),
     stampLine(properties),
     textLine('SUMMARY', title),
     description,

@@ -91,7 +91,7 @@ export function displayNameOf(properties: Properties): string {
 }
 
 export function cardUidOf(properties: Properties): string {
-  return derivedUid(properties, [displayNameOf(properties)]);
+  return derivedUid(properties, () => [displayNameOf(properties)]);
 }
 
 /** One entry for each of the three fields. A fax number in such a field is not a mail address. */

@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { isProblem } from '../../../base/problem.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/units.ts';
+import { withFormerDecoding } from '../../message/encoding/former-decoding.ts';
 import { bodyOf } from '../body.ts';
 import type { Conversion, OutlookItem } from '../item.ts';
 import { named, type Properties, propertySets } from '../properties.ts';
@@ -17,11 +18,11 @@ const KEYWORDS = named(propertySets.publicStrings, 'Keywords');
 
 /**
  * A UUID for an item that has no identifier. Every export keeps the search key, but so does a copy that the user has
- * made and changed, which `traits` tell apart.
+ * made and changed, which `traits` tell apart. They are decoded as in 0.5.0, so that the UID stays the same.
  */
-export function derivedUid(properties: Properties, traits: readonly unknown[]): string {
+export function derivedUid(properties: Properties, traits: () => readonly unknown[]): string {
   const key = properties.bytes(SEARCH_KEY)?.toString('hex') ?? properties.timeMs(CREATED);
-  const digits = hash('sha256', JSON.stringify([key, ...traits]));
+  const digits = hash('sha256', JSON.stringify([key, ...withFormerDecoding(traits)]));
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, '$1-$2-8$3-8$4-$5');
 }
 
