@@ -26,6 +26,11 @@ export function textOf(bytes: Uint8Array): string {
   }
 }
 
+/** Whether a name looks like "J?rg": an export has written question marks for the letters that its encoding lacks. */
+export function hasLostLetters(name: string): boolean {
+  return /\?[\p{L}?]/u.test(name) && !name.includes('=');
+}
+
 /**
  * For formats that name their own character sets, such as mail: converts UTF-16 to UTF-8, and removes the byte order
  * mark. Other encodings stay as they are.

@@ -51,6 +51,22 @@ function withDerivedUid(block: Block): Block {
   return { ...block, lines: [uid, ...lines], keys: new Map(block.keys).set('uid', uid) };
 }
 
+/** The UID that the first event or task of `text` gets if another one in its file has the same. */
+export function uidOfCopy(text: string): string {
+  for (const event of readBlocks(text))
+    if (event.kind === 'block' && event.block.name !== 'vtimezone') return keyOf(withDerivedUid(event.block), 'uid');
+  return '';
+}
+
+/** What tells two events apart. The copies of one meeting may differ in more, and must not book its room twice. */
+function essenceOf(block: Block): string {
+  const isMeeting = block.lines.some((line) => /^ORGANIZER[;:]/i.test(line));
+  const details = isMeeting
+    ? []
+    : block.lines.filter((line) => /^(DTEND|DUE|RRULE|LOCATION|DESCRIPTION)[;:]/i.test(line));
+  return JSON.stringify([keyOf(block, 'dtstart'), keyOf(block, 'summary'), details.map(valueIn).sort()]);
+}
+
 /** The file's components by UID and RECURRENCE-ID, and its zones. */
 class Contents {
   readonly objects = new Map<string, Map<string, Block>>();
@@ -66,8 +82,8 @@ class Contents {
     const lead = rival ? Number(keyOf(block, 'sequence')) - Number(keyOf(rival, 'sequence')) : 1;
     if (lead > 0) parts.set(id, block);
     if (rival === undefined || lead > 0) return rival;
-    // Some exporters give all their events one UID.
-    const isSame = ['dtstart', 'summary'].every((name) => keyOf(block, name) === keyOf(rival, name));
+    // Some exporters give all their events one UID, and a copy of an event can keep it.
+    const isSame = essenceOf(block) === essenceOf(rival);
     return lead === 0 && id === '' && !isSame ? this.add(withDerivedUid(block)) : block;
   }
 }

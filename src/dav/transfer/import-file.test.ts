@@ -159,3 +159,17 @@ test('import: the wrong kind of file: the refusal says what it is', async (t) =>
   await assert.rejects(bring(book, 'PK\x03\x04'), /ZIP archive/);
   assert.deepEqual(await bring(book, `Name,Notes\nA,"\n${cardText('c', 'C')}"`), [1, 0, 0]);
 });
+
+test('import: edited copies that have kept their UID: each is stored once, and only an exact one is dropped', async (t) => {
+  const { bring, book, calendar } = await start(t);
+  const cards = ['1', '2', '1', '2'].map(
+    (phone) => `BEGIN:VCARD\nVERSION:3.0\nUID:a\nFN:Bo\nTEL:${phone}\nEND:VCARD\n`,
+  );
+  const dropped = ['13: it is a duplicate of the entry in line 1', '19: it is a duplicate of the entry in line 7'];
+  assert.deepEqual(await bring(book, cards.join('')), [2, 0, 0, ...dropped]);
+  assert.deepEqual(await bring(book, cards.join('')), [0, 0, 2, ...dropped]);
+  const events = ['A', 'B'].map(
+    (room) => `BEGIN:VEVENT\nUID:a\nDTSTART:20270104T090000Z\nLOCATION:${room}\nEND:VEVENT\n`,
+  );
+  assert.deepEqual(await bring(calendar, `BEGIN:VCALENDAR\n${events.join('')}END:VCALENDAR\n`), [2, 0, 0]);
+});

@@ -1,12 +1,15 @@
 /** Imports the objects of a file into a calendar or an address book, in batches. Repeating it adds nothing. */
 import type { YieldTurn } from '../../base/async/turns.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
+import { hasLostLetters } from '../../base/text/file-text.ts';
 import { joinCard, parseCard } from '../../contacts/card.ts';
-import { type FileObject, type FileRemark, reasonOf } from '../../contacts/imported-file.ts';
+import { derivedUid, type FileObject, type FileRemark, reasonOf } from '../../contacts/imported-file.ts';
 import { contactLimits } from '../../contacts/limits.ts';
+import { newProperty } from '../../contacts/property.ts';
 import { davLimits } from '../limits.ts';
 import type { ImportOutcome } from '../protocol.ts';
 import { transferLimits as limits } from './limits.ts';
+import { contentOf } from './object-content.ts';
 import type { FileItem } from './read-file.ts';
 
 export interface ImportReport {
@@ -23,6 +26,10 @@ export interface ImportReport {
 /** Sends `davMethods.importObjects`. */
 type StoreBatch = (texts: readonly string[]) => Promise<readonly ImportOutcome[]>;
 type Warn = (remark: FileRemark) => void;
+/** By UID. Only cards have a digest of their content. */
+type Seen = Map<string, { readonly line: number; readonly digest: string }>;
+
+const LOST_LETTERS = 'letters of its name have become question marks. Export it again as Unicode or UTF-8';
 
 /** Throws the Problems of `readFile` and of `store`. The earlier batches then stay. */
 export async function importItems(
@@ -31,7 +38,7 @@ export async function importItems(
   yieldTurn: YieldTurn,
 ): Promise<ImportReport> {
   const report: ImportReport = { added: 0, updated: 0, unchanged: 0, skippedCount: 0, skipped: [], warnings: [] };
-  const lines = new Map<string, number>();
+  const seen: Seen = new Map();
   const batch: FileObject[] = [];
   let [characters, warningCount] = [0, 0];
   const warn: Warn = (remark) => {
@@ -48,13 +55,13 @@ export async function importItems(
     if (item.kind === 'warning') warn(item);
     else if (item.kind === 'skipped') skip(report, item);
     else if (item.kind === 'object') {
-      // Two versions would replace each other in every import.
-      const first = lines.get(item.uid);
-      if (first !== undefined) skip(report, { ...item, reason: `it is a duplicate of the entry in line ${first}` });
+      const object = distinctObject(item, seen);
+      if (typeof object === 'number')
+        skip(report, { ...item, reason: `it is a duplicate of the entry in line ${object}` });
       else {
-        lines.set(item.uid, item.line);
-        batch.push(item);
-        characters += item.text.length;
+        if (isCard(item) && hasLostLetters(item.name)) warn({ ...item, reason: LOST_LETTERS });
+        batch.push(object);
+        characters += object.text.length;
       }
     }
     if (batch.length >= davLimits.importedObjects || characters >= limits.batchBytes) {
@@ -70,6 +77,28 @@ export async function importItems(
   if (last && unlisted > 0)
     report.warnings.push({ ...last, name: '', reason: `${unlisted} more warnings are not listed` });
   return report;
+}
+
+/**
+ * The object to store, or the line of the one that it repeats. A contact that was copied and then edited has the UID of
+ * its original, and gets its own. Otherwise the two would replace each other in every import.
+ */
+function distinctObject(item: FileObject, seen: Seen): FileObject | number {
+  const digest = isCard(item) ? derivedUid(contentOf(item.text)) : '';
+  const isCopy = (seen.get(item.uid)?.digest ?? digest) !== digest;
+  const uid = isCopy ? digest : item.uid;
+  const first = seen.get(uid);
+  if (first !== undefined) return first.line;
+  seen.set(uid, { line: item.line, digest });
+  if (!isCopy) return item;
+  const properties = parseCard(item.text).properties.map((each) =>
+    each.name === 'UID' ? newProperty('UID', uid) : each,
+  );
+  return { ...item, uid, text: joinCard(properties) };
+}
+
+function isCard({ text }: Pick<FileObject, 'text'>): boolean {
+  return text.startsWith('BEGIN:VCARD');
 }
 
 async function send(batch: readonly FileObject[], store: StoreBatch, report: ImportReport, warn: Warn): Promise<void> {
@@ -92,7 +121,7 @@ async function send(batch: readonly FileObject[], store: StoreBatch, report: Imp
 
 /** Retries a refused large contact without its photo, because an earlier import may have stored it that way. */
 async function storeWithoutPhoto({ line, name, text }: FileObject, store: StoreBatch, report: ImportReport) {
-  if (!text.startsWith('BEGIN:VCARD') || Buffer.byteLength(text) <= contactLimits.textBytes) return false;
+  if (!isCard({ text }) || Buffer.byteLength(text) <= contactLimits.textBytes) return false;
   const [outcome] = await store([joinCard(parseCard(text).properties.filter((each) => each.name !== 'PHOTO'))]);
   if (typeof outcome !== 'string') return false;
   report[outcome] += 1;

@@ -1,4 +1,5 @@
 /** Reads the profile (mail/profile.ts) in a row of a list. A text that cannot be used is left out, with a note. */
+import { hasLostLetters } from '../../../base/text/file-text.ts';
 import { MAX_PROFILE_CHARACTERS } from '../../../mail/limits.ts';
 import { type ProfileField, type ProfileTexts, profileLine, textsFrom } from '../../../mail/profile.ts';
 import { columnName, type TableRow } from './csv-table.ts';
@@ -64,6 +65,7 @@ export function profileIn(row: TableRow<ProfileField>, note: (what: string) => v
 
 function faultOf(text: string): string | undefined {
   if (DAMAGED.test(text)) return 'the spreadsheet or the export has replaced it. Format the column as text';
-  if (text.includes('\ufffd') || !text.isWellFormed()) return 'letters were lost. Save the list as CSV UTF-8';
+  if (text.includes('\ufffd') || !text.isWellFormed() || hasLostLetters(text))
+    return 'letters were lost. Save the list as CSV UTF-8';
   return text.length > MAX_PROFILE_CHARACTERS ? `it has more than ${MAX_PROFILE_CHARACTERS} characters` : undefined;
 }

@@ -127,3 +127,10 @@ test('user list: phones as spreadsheets save them: read as they were typed, or l
   for (const cell of ['4,91701E+11', '#NAME?', '1'.repeat(129), 'System.String[]']) assert.equal(read(cell), 1);
   assert.equal(read(''), 0);
 });
+
+test('user list: letters that an export has turned into question marks: refused, or noted if in doubt', () => {
+  const read = (name: string, office = '') => readUserList(`Email;DisplayName;Office\na@b.test;${name};${office}`);
+  for (const name of ['J?rg M?ller', '?mile', '???? ??????']) assert.throws(() => read(name), /-Encoding UTF8/, name);
+  assert.match(read('Ren? Roy').notes.join(), /question mark/);
+  assert.match(read('Bo', 'K?ln').notes.join(), /Office is not used: letters were lost/);
+});

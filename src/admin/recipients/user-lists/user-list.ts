@@ -2,6 +2,7 @@
  * Reads the user list of New-Mailbox -FromCsv, typed by hand or exported by another system. Irrelevant entries of an
  * export are skipped and reported, so that the file needs no editing.
  */
+import { hasLostLetters } from '../../../base/text/file-text.ts';
 import { canonicalAddress, canonicalDomain } from '../../../mail/address.ts';
 import { columnHolds, type FieldSource } from '../../../mail/passwords/password-field.ts';
 import type { ProfileTexts } from '../../../mail/profile.ts';
@@ -112,6 +113,9 @@ const DIRECTORY_COLUMNS = new Set(['samaccountname', 'distinguishedname', 'objec
 /** Every customer of Microsoft or Google has addresses there, and Active Directory in a domain of its own. */
 const PROVIDER_DOMAIN = /\.(onmicrosoft\.com|test-google-a\.com|local)$/i;
 
+/** Windows PowerShell writes ASCII unless it is told otherwise. */
+const ENCODING_ADVICE = 'export the list again with -Encoding UTF8';
+
 const names = lineOfText(adminLimits.nameCharacters);
 const passwords = lineOfText(adminLimits.passwordCharacters);
 
@@ -145,6 +149,11 @@ export function readUserList(text: string, acceptedDomains: readonly string[] = 
     const password = kind ? { password: undefined } : passwordOf(row, address, { holds, defaultScheme }, note);
     const optional = { ...recipient, ...password, ...(limits && { limits }), ...(profile && { profile }) };
     const person = { line: row.line, address, others, ...detailsOf(row), ...optional };
+    // "Ren?" may be damaged too, but "Questions?" is not.
+    if (person.displayName.includes('?'))
+      note(
+        `the name has a question mark. If it stands for a letter, correct it with Set-Mailbox, and ${ENCODING_ADVICE}`,
+      );
     const fault = faultOf(person) ?? (goesOn ? undefined : row.fault) ?? quotaFault;
     if (fault !== undefined) faults.push(`line ${row.line}: ${fault}`);
     return person;
@@ -219,6 +228,7 @@ export function faultOf({ address, displayName, password = '', others }: Omit<Li
   const wrong = [address, ...others].map(addressFault).find((fault) => fault !== undefined);
   if (wrong !== undefined) return wrong;
   if (displayName.includes('\ufffd')) return 'letters of the name were lost: save the list as CSV UTF-8';
+  if (hasLostLetters(displayName)) return `letters of the name have become question marks: ${ENCODING_ADVICE}`;
   if (!names.safeParse(displayName).success) return 'the name is too long, or has invisible characters';
   if (typeof password === 'object') return undefined;
   if (password.includes('\ufffd')) return 'letters of the password were lost: save the list as UTF-8';
