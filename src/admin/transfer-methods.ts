@@ -73,6 +73,8 @@ export const transferMethods = {
       alreadyThere: number,
       leftOut: number,
       report: v.array(v.object({ place: text, why: text })),
+      /** The first file or folder that could not be read. Hosts of 0.5.0 do not say. */
+      unread: v.optional(text),
     }),
   }),
   /** The Outlook files in a directory, each with the user that it is named after. */

@@ -9,6 +9,7 @@ import { messageOf, Problem } from '../../base/problem.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import type { MboxRange } from '../../mail/mbox/mbox.ts';
 import { arrivalOf, beginsWithHeader, type Marks } from '../../mail/mbox/message-metadata.ts';
+import { protectionRemark } from '../../mail/message/rights-protection.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
 import { isEmlx } from './apple-mail.ts';
 import { isCompressed } from './compressed.ts';
@@ -183,7 +184,7 @@ export class MailSearch extends Tally {
       this.inSource -= 1;
       return;
     }
-    if (mail.remark !== undefined) this.remark(place, mail.remark);
+    for (const remark of [mail.remark, protectionRemark(bytes)]) if (remark !== undefined) this.remark(place, remark);
     if (hasBadName)
       this.remark(place, 'it was imported without one of its labels: the label is not a valid folder name');
     for (const folderName of names as Set<string>)

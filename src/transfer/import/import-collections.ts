@@ -20,6 +20,11 @@ import type { LeftOut } from './tally.ts';
 
 type Kind = keyof typeof DEFAULT_FILES;
 
+interface CollectionDetails extends CalendarDetails {
+  /** If an earlier import has created a collection under this name, it is used again. */
+  readonly formerName?: string | undefined;
+}
+
 /** These problems end the import of one file only. */
 const FILE_PROBLEMS =
   /^(?:FileInvalid|TooLarge|valid-calendar-data|max-resource-size|TooManyCollections|CollectionFull)$/;
@@ -43,7 +48,7 @@ export async function importCollections(
     imported += result.added + result.updated;
     alreadyThere += result.unchanged;
   }
-  return { inSource: imported + alreadyThere + leftOut, imported, alreadyThere, leftOut, report };
+  return { ...mail, inSource: imported + alreadyThere + leftOut, imported, alreadyThere, leftOut, report };
 }
 
 export function whyFileFailed(error: unknown): string {
@@ -86,14 +91,15 @@ async function importOne(path: string, target: MergeTarget, ask: AskAsOwner): Pr
 export async function importIntoCollection(
   items: Iterable<FileItem>,
   kind: Kind,
-  details: () => CalendarDetails,
+  details: () => CollectionDetails,
   { targetFolder }: MergeTarget,
   ask: AskAsOwner,
 ): Promise<ImportReport> {
   let collection: Target['collection'] | undefined;
   const store = async (texts: readonly string[]) => {
-    const name = [targetFolder, details().name].filter(Boolean).join('/');
-    collection ??= await collectionNamed(kind, { ...details(), name }, ask);
+    const below = (name?: string): string => [targetFolder, name].filter(Boolean).join('/');
+    const [name, formerName] = [below(details().name), details().formerName && below(details().formerName)];
+    collection ??= await collectionNamed(kind, { ...details(), name, formerName }, ask);
     const request = { collection, texts, key: randomUUID(), mayReplace: false, isMigration: true };
     return await ask(davMethods.importObjects, request);
   };
@@ -101,11 +107,14 @@ export async function importIntoCollection(
 }
 
 /** Finds the collection, or creates it if the mailbox lacks it. An empty name means the default collection. */
-async function collectionNamed(kind: Kind, { name: displayName, colour }: CalendarDetails, ask: AskAsOwner) {
+async function collectionNamed(kind: Kind, details: CollectionDetails, ask: AskAsOwner) {
+  const { name: displayName, formerName, colour } = details;
+  const { collections } = displayName || formerName ? await ask(davMethods.home, {}) : { collections: [] };
+  const former = formerName && collections.find((each) => each.kind === kind && each.name === derivedUid(formerName));
+  if (former && formerName !== displayName) return { kind, name: former.name };
   if (!displayName) return { kind, name: 'default' };
   // A repeated import finds the collection by this name after the user has renamed it.
   const name = derivedUid(displayName);
-  const { collections } = await ask(davMethods.home, {});
   const existing = collections.findLast(
     (each) => each.kind === kind && (each.name === name || each.properties['displayName'] === displayName),
   );

@@ -36,6 +36,8 @@ export interface ImportResult {
   readonly alreadyThere: number;
   readonly leftOut: number;
   readonly report: readonly LeftOut[];
+  /** The first file or folder that could not be read. */
+  readonly unread?: string | undefined;
 }
 
 /** Problem('SourceLost' | 'MailboxFull' | …) */
@@ -90,6 +92,7 @@ export async function importMail<M extends OldMessage>(
     alreadyThere,
     leftOut: tally.notTaken,
     report: tally.leftOut,
+    ...(tally.unread !== undefined && { unread: tally.unread }),
   };
 }
 

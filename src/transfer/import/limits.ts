@@ -28,6 +28,9 @@ export const importLimits = {
   pausesInARowMs: 2 * HOUR_MS,
   /** The pause if a throttling server names no time. */
   assumedPauseMs: MINUTE_MS,
+  /** Repetitions of a request that Exchange refuses as unavailable. Their pauses double, up to `assumedPauseMs`. */
+  outageRetries: 6,
+  firstOutagePauseMs: 1_000,
   /** Repetitions of a token request that has failed for a temporary reason. */
   tokenRetries: 6,
   /** The pause before the first retry, which then doubles. A Retry-After above the longest pause ends the import. */

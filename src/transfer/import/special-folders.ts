@@ -47,9 +47,9 @@ export function specialFolder(name: string): string | undefined {
 }
 
 /** Normalises a name: versions of one program differ in spaces and hyphens, and add bidirectional marks. */
-function folded(name: string): string {
+export function folded(name: string): string {
   return name
     .normalize('NFKC')
     .toLowerCase()
-    .replace(/[\s\p{Cf}-]/gu, '');
+    .replace(/[\s\p{Cf}'’-]/gu, '');
 }

@@ -20,7 +20,7 @@ export const TOO_LARGE = `it is larger than ${MAX_MESSAGE_BYTES / MIB} MB`;
 export class Tally {
   readonly leftOut: LeftOut[] = [];
   inSource = 0;
-  /** The first file or folder that could not be read. Mail that seems deleted in the source may be there. */
+  /** The first file or folder that could not be read. It fails the import, and -Mirror deletes nothing. */
   unread: string | undefined;
 
   /** For messages that `inSource` has already counted. */

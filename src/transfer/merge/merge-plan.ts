@@ -28,11 +28,14 @@ export class HeldMail {
   readonly #anywhere = new Counter();
   readonly #targetFolder: string | null;
 
-  constructor(held: readonly HeldMessage[], targetFolder: string | null) {
+  /** With `followsMoves`, a message is also found in another folder below `targetFolder`. */
+  constructor(held: readonly HeldMessage[], targetFolder: string | null, followsMoves = false) {
     this.#targetFolder = targetFolder;
+    const below = folderOf({ folderName: '' }, targetFolder);
     for (const message of held) {
       this.#inPlace.add(placeOf(message.folderName, message));
-      if (targetFolder === null) this.#anywhere.add(contentOf(message));
+      if (targetFolder === null || (followsMoves && message.folderName.startsWith(below)))
+        this.#anywhere.add(contentOf(message));
     }
   }
 

@@ -39,7 +39,7 @@ type CodePage = () => number | undefined;
 export class PstFile {
   readonly database: Database;
   /** The code page for the 8-bit strings of folders, and of items that do not state their own. */
-  codePage: number | undefined;
+  codePage: CodePage = () => undefined;
   /** Why categories and most fields of events, contacts and tasks cannot be read. */
   readonly namesDamage: string | undefined;
   readonly #namedIds: ReadonlyMap<string, number> = new Map();
@@ -56,17 +56,17 @@ export class PstFile {
 
   /** The properties of the store or a folder. */
   properties(nodeId: number): Properties {
-    return this.#properties(readProperties(this.#node(nodeId)), () => this.codePage);
+    return this.#properties(readProperties(this.#node(nodeId)), () => this.codePage());
   }
 
   item(nodeId: number): OutlookItem {
-    return this.#item(this.#node(nodeId), () => this.codePage);
+    return this.#item(this.#node(nodeId), () => this.codePage());
   }
 
   /** The rows that list a folder's subfolders or items. They repeat a few properties of each. */
   *rows(folderId: number, table: typeof nodeTypes.folderTable | typeof nodeTypes.itemTable): Generator<Properties> {
     for (const row of readTable(this.#node(folderId - nodeTypes.folder + table)))
-      yield this.#properties(row, () => this.codePage);
+      yield this.#properties(row, () => this.codePage());
   }
 
   #node(id: number): Node {

@@ -271,3 +271,22 @@ test('Import-Mailbox -AddressCsv: names as Exchange and Active Directory export 
     /no row has a mail address and an X\.500 name/,
   );
 });
+
+test('Import-Mailbox: the parts of an export: each finds its mailbox, unless another one has that very name', async () => {
+  const cluster = clusterWithPeople();
+  cluster.mailboxes.push({ guid: 'bond', address: 'bo.007@example.test', displayName: '', createdMs: 0 });
+  const names = ['anna@example.test.001', 'anna@example.test (Primary)_2', 'anna.002', 'bo.007', 'bo.101'];
+  cluster.answers['site-files'] = names.map((user) => ({ user, path: `/srv/${user}.pst` }));
+  assert.deepEqual(
+    (await run(cluster, { From: '/srv' })).map((row) => row['Identity']),
+    ['anna@example.test', 'anna@example.test', 'anna@example.test', 'bo.007@example.test', 'bo.101'],
+  );
+});
+
+test('Import-Mailbox: a folder could not be read: the row has its counts and an error', async () => {
+  const cluster = clusterWithPeople();
+  cluster.answers['import-mailbox'] = { imported: 2, alreadyThere: 0, leftOut: 1, report: [], unread: 'Work' };
+  const [row] = await run(cluster, { Identity: 'anna', From: '/srv/anna' });
+  assert.equal(row?.['Imported'], 2);
+  assert.match(String(row?.['Error']), /^Cannot import all of Work: /);
+});

@@ -1,6 +1,7 @@
 /** Import-Mailbox: imports old mail from files or another server into a mailbox. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
+import { RIGHTS_PROTECTED } from '../../../mail/message/rights-protection.ts';
 import { DEFAULT_UIDL_FORMAT } from '../../../mail/uidl-format.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
@@ -19,12 +20,14 @@ import { type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from '../mai
 
 const PATH_CHARACTERS = 1_000;
 const FORMAT_CHARACTERS = 200;
+/** What an export adds to the name of a mailbox: `.001`, and after an address also `_2`, ` (2)` or ` (Primary)`. */
+const PART_OF_EXPORT = /\.0\d\d$|(?<=@.+)(?:[._ -]\d+|[ _-]?\(\w+\)){1,2}$/;
 
 export const importMailbox = declareCommand({
   name: 'Import-Mailbox',
   synopsis: 'Imports (migrates) mail from files or another server into a mailbox.',
   description:
-    'Imports Outlook files (.pst, .ost) with their calendars and contacts, mbox files, Maildirs, Google Takeout, Apple Mail and .eml files with their folders, flags and dates: from one file, a folder tree, or another IMAP server. Sieve scripts (.sieve), calendars (.ics) and contacts (.vcf, .csv) among the files are imported too. Messages with the same bytes and date are duplicates, so a rerun imports only what is new. UIDs and POP3 ids are kept, so clients do not download the mail again, and a rerun follows flag changes and moves on the old server. No mail is deleted without -Mirror, and the source is unchanged. Every source message is either stored or listed in Report with the reason.',
+    'Imports Outlook files (.pst, .ost) with their calendars and contacts, mbox files, Maildirs, Google Takeout, Apple Mail and .eml files with their folders, flags and dates: from one file, a folder tree, or another IMAP server. Sieve scripts (.sieve), calendars (.ics) and contacts (.vcf, .csv) among the files are imported too. Messages with the same bytes and date are duplicates, so a rerun imports only what is new. UIDs and POP3 ids are kept, so clients do not download the mail again, and a rerun follows flag changes and moves on the old server. No mail is deleted without -Mirror, and the source is unchanged. Every source message is either stored or listed in Report with the reason, and a folder that cannot be read fails the import. IMAP cannot reach an online archive of Exchange: list those with Get-Mailbox -Archive there, export them to PST files, and import these too.',
   parameters: () =>
     z.strictObject({
       Identity: name(
@@ -91,7 +94,11 @@ export const importMailbox = declareCommand({
       description:
         'Each skipped item with the reason, and incomplete imports. Beyond 10,000 lines, the last line names a file with the full report.',
     },
-    { name: 'Error', type: 'text', description: 'Why the import failed for this user of a list.' },
+    {
+      name: 'Error',
+      type: 'text',
+      description: 'Why the import failed for this user, or the first folder that could not be read.',
+    },
   ],
   table: ['Identity', 'InSource', 'Imported', 'AlreadyThere', 'NotTaken', 'Error'],
   examples: [
@@ -186,8 +193,11 @@ async function importSite(context: AdminContext, path: string, target: Target): 
   if (!path.startsWith('/') || hasUserVariables(path)) throw incomplete('-Identity and -From');
   const files = await context.askHost(target.host, transferMethods.siteFiles, { path });
   if (files.length === 0) throw incomplete(`-Identity, since ${path} has no .pst or .ost files`);
-  const rooms = (await listAll(context, mailboxesIn)).filter(({ mailbox }) => mailbox.isRoom);
-  const accounts = files.map(({ user, path: from }) => ({ address: user, user, from }));
+  const mailboxes = await listAll(context, mailboxesIn);
+  const rooms = mailboxes.filter(({ mailbox }) => mailbox.isRoom);
+  const ownerOf = (file: string): string =>
+    PART_OF_EXPORT.test(file) && selectNamed(mailboxes, file).length === 0 ? file.replace(PART_OF_EXPORT, '') : file;
+  const accounts = files.map(({ user, path: from }) => ({ address: ownerOf(user), user, from }));
   const isRoom = ({ address }: OldAccount): boolean => selectNamed(rooms, address).length > 0;
   const importFile = async ({ address, from = '' }: OldAccount): Promise<Row> =>
     await runImport(context, await findMailbox(context, address), { path: from }, target);
@@ -240,7 +250,7 @@ async function runImport(
     ...('path' in from && target.x500Addresses.length > 0 && { x500Addresses: target.x500Addresses }),
   };
   const say = (line: string): void => context.reportProgress(`${address}: ${line}`);
-  const { inSource, imported, alreadyThere, leftOut, report } = await context.askHost(
+  const { inSource, imported, alreadyThere, leftOut, report, unread } = await context.askHost(
     target.host,
     transferMethods.importMailbox,
     order,
@@ -251,6 +261,11 @@ async function runImport(
     const more = report.length > 1 ? `; Report has ${report.length - 1} more (-Format List)` : '';
     context.reportProgress(`Warning: ${address}: ${first.place}: ${first.why}${more}`);
   }
+  const locked = report.filter(({ why }) => why.startsWith(RIGHTS_PROTECTED)).length;
+  if (locked > 0)
+    context.reportProgress(
+      `Warning: ${address}: Report names rights-protected mail (${locked}). Export it decrypted before you close the tenant`,
+    );
   return {
     Identity: address,
     InSource: inSource,
@@ -258,7 +273,10 @@ async function runImport(
     AlreadyThere: alreadyThere,
     NotTaken: leftOut,
     Report: report.map(({ place: where, why }) => `${where}: ${why}`),
-    Error: null,
+    Error:
+      unread === undefined
+        ? null
+        : `Cannot import all of ${unread}: Report says why (-Format List). The rest is imported. Keep the source, and run the command again.`,
   };
 }
 

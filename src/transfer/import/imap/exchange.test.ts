@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { isProblem } from '../../../base/problem.ts';
 import { MINUTE_MS } from '../../../base/units.ts';
+import { RIGHTS_PROTECTED } from '../../../mail/message/rights-protection.ts';
+import { parseUidlFormat } from '../../../mail/uidl-format.ts';
 import { ReadBefore } from '../content-cache.ts';
 import { importLimits } from '../limits.ts';
 import { ExchangeOnline, placeholder, SECRET } from '../testing/exchange-online.ts';
@@ -23,9 +25,16 @@ async function read(context: TestContext, server: ExchangeOnline, user = 'anna@o
   );
   const progress: string[] = [];
   await mail.open((line) => progress.push(line)).finally(() => mail.close());
-  const { inSource, notTaken, leftOut } = mail.tally;
+  const { inSource, notTaken, leftOut, unread } = mail.tally;
   assert.equal(mail.messages.length + notTaken, inSource);
-  return { count: mail.messages.length, leftOut, folders: mail.folders.map((each) => each.folderName), progress };
+  return {
+    mail,
+    count: mail.messages.length,
+    leftOut,
+    unread,
+    folders: mail.folders.map((each) => each.folderName),
+    progress,
+  };
 }
 
 test('Exchange Online: an import of hours: each token is replaced before its session is closed', async (context) => {
@@ -121,4 +130,37 @@ test('Exchange Online: calendars, contacts and tasks: one line of the report eac
     leftOut.map((each) => `${each.place}: ${each.count}`),
     ['INBOX, UID 1: 1', 'Kalender: 2'],
   );
+});
+
+test('Exchange Online: a short outage at any command, in each form: it is waited out, and nothing is skipped', async (context) => {
+  const said = 'Server Unavailable. 15';
+  for (const verb of ['AUTHENTICATE', 'NAMESPACE', 'LIST', 'EXAMINE', 'FETCH', 'MESSAGE'])
+    for (const response of [`NO ${said}`, `BAD ${said}`, `BYE ${said}`, `${said}\r\n* BYE Connection closed. 14`]) {
+      const server = new ExchangeOnline({ INBOX: mails(3), Work: mails(1) });
+      server.interrupt = (each) => (each === verb && server.nowMs < 3_000 ? response : undefined);
+      const { count, leftOut } = await read(context, server);
+      assert.deepEqual([count, leftOut, server.pausesMs], [4, [], [1_000, 2_000]], `${verb} ${response}`);
+    }
+});
+
+test('Exchange Online: a folder or its messages stay unavailable: the rest is read, and the import fails', async (context) => {
+  for (const verb of ['EXAMINE', 'MESSAGE']) {
+    const server = new ExchangeOnline({ INBOX: mails(40), Work: mails(1) });
+    server.interrupt = (each) =>
+      each === verb && server.examined === 'INBOX' ? 'NO Server Unavailable. 15' : undefined;
+    const { count, unread } = await read(context, server);
+    assert.deepEqual([count, unread, server.pausesMs.length], [1, 'INBOX', importLimits.outageRetries], verb);
+  }
+  const down = new ExchangeOnline({ INBOX: mails(1) });
+  down.interrupt = (verb) => (verb === 'AUTHENTICATE' ? 'NO Server Unavailable. 15' : undefined);
+  await assert.rejects(read(context, down), { code: 'SourceThrottled', message: /Unavailable.*again later/ });
+});
+
+test('Exchange Online: rights-protected mail and the online archive: the report names both', async (context) => {
+  const server = new ExchangeOnline({
+    INBOX: [...mails(1), 'Subject: Pay\r\nContent-Class: rpmsg.message\r\n\r\nx\r\n'],
+  });
+  const { mail, count, leftOut } = await read(context, server);
+  assert.deepEqual([count, leftOut], [2, [{ place: 'INBOX, UID 2', why: `${RIGHTS_PROTECTED}: "Pay"`, count: 0 }]]);
+  assert.match(mail.asSource(parseUidlFormat('%u')).tally.leftOut.at(-1)?.why ?? '', /Get-Mailbox -Archive/);
 });

@@ -6,7 +6,7 @@ import { importLimits } from '../limits.ts';
  * `pauseMs`.
  */
 export interface Interruption {
-  readonly kind: 'throttled' | 'tokenExpired' | 'notConnected';
+  readonly kind: 'throttled' | 'tokenExpired' | 'notConnected' | 'unavailable';
   readonly pauseMs: number;
   readonly said: string;
 }
@@ -20,11 +20,17 @@ export const NOT_CONNECTED = /authenticated but not connected/i;
 /** `said`: the text of a NO, BAD or BYE. It has no response code, and Microsoft does not specify these texts. */
 export function interruptionIn(said = ''): Interruption | undefined {
   const { assumedPauseMs } = importLimits;
-  if (/Request is throttled/i.test(said))
-    return { kind: 'throttled', pauseMs: Number(/Backoff Time[:= ]+(\d+)/i.exec(said)?.[1] ?? assumedPauseMs), said };
+  const backoffMs = /Backoff Time[:= ]+(\d+)/i.exec(said)?.[1];
+  if (backoffMs !== undefined || /Request is throttled/i.test(said))
+    return { kind: 'throttled', pauseMs: Number(backoffMs ?? assumedPauseMs), said };
+  if (/Server Unavailable/i.test(said)) return { kind: 'unavailable', pauseMs: importLimits.firstOutagePauseMs, said };
   if (/AccessTokenExpired/i.test(said)) return { kind: 'tokenExpired', pauseMs: 0, said };
   return NOT_CONNECTED.test(said) ? { kind: 'notConnected', pauseMs: assumedPauseMs, said } : undefined;
 }
+
+/** IMAP does not even show whether a mailbox has an archive. */
+export const NO_ARCHIVE =
+  'IMAP cannot reach it. If Get-Mailbox -Archive in Exchange lists this user, export her archive to a PST file with eDiscovery or New-MailboxExportRequest -IsArchive, and import that too';
 
 const PLACEHOLDER_SUBJECT = /^Subject: Retrieval using the IMAP4 protocol failed for the following message/m;
 /** The subject can be translated. The sender has a name and no address. */

@@ -11,6 +11,7 @@ import { addKeywords, parseFlag } from '../../../mail/flags.ts';
 import { MAX_KEYWORDS } from '../../../mail/limits.ts';
 import { INBOX } from '../../../mail/mailbox-name.ts';
 import { repairedContent } from '../../../mail/message/repaired-content.ts';
+import { isRightsProtected, protectionRemark } from '../../../mail/message/rights-protection.ts';
 import type { UidlFormat } from '../../../mail/uidl-format.ts';
 import { machineClock } from '../../../platform/process/machine.ts';
 import { MAX_MESSAGE_BYTES } from '../../../store/limits.ts';
@@ -21,7 +22,7 @@ import { progressLine } from '../progress-line.ts';
 import type { SourceFolder } from '../source-folders.ts';
 import { Tally, TOO_LARGE } from '../tally.ts';
 import type { Downloads } from './downloads.ts';
-import { isNonMailName, isPlaceholder } from './exchange.ts';
+import { interruptionIn, isNonMailName, isPlaceholder, NO_ARCHIVE } from './exchange.ts';
 import { type OldFolder, oldFolders, showsAll } from './imap-folders.ts';
 import { type ImapNumbers, imapIds } from './imap-ids.ts';
 import { type ImapAccount, OldServer } from './old-server.ts';
@@ -59,6 +60,7 @@ export class ImapMail implements OldMail<RemoteMessage> {
   readonly messages: RemoteMessage[] = [];
   readonly folders: SourceFolder[] = [];
   readonly tally = new Tally();
+  #isExchange = false;
   #listed: readonly Listed[] = [];
   readonly #server: OldServer;
   readonly #downloads: Downloads;
@@ -83,6 +85,7 @@ export class ImapMail implements OldMail<RemoteMessage> {
     try {
       // All folders are counted first, so that the time left is that of the whole account.
       const { found, isExchange } = await this.#findFolders();
+      this.#isExchange = isExchange;
       const folders: Listed[] = [];
       for (const folder of found) folders.push(...(await this.#list(folder)));
       await this.#fetchAll(folders, onProgress);
@@ -106,13 +109,14 @@ export class ImapMail implements OldMail<RemoteMessage> {
       if (source?.length) bytes = repairedContent(source);
     });
     if (bytes === undefined) throw new Error(unreadable(why));
-    this.#downloads.keep(key, contentOf(bytes, internalDateMs), bytes);
+    if (!isRightsProtected(bytes)) this.#downloads.keep(key, contentOf(bytes, internalDateMs), bytes);
     return bytes;
   }
 
   /** After `open`: the mail with its ids. The UIDs of a view are not those of the folder that its messages go to. */
   asSource(format: UidlFormat): OldMail<RemoteMessage> {
     const { messages, folders, tally } = this;
+    if (this.#isExchange) tally.remark('online archive', NO_ARCHIVE);
     const numbered = this.#listed.filter(({ isView }) => !isView);
     return { messages, folders, tally, ids: imapIds(numbered, format), read: (message) => this.read(message) };
   }
@@ -137,7 +141,7 @@ export class ImapMail implements OldMail<RemoteMessage> {
     const { listings, exists, why, ...numbers } = await this.#listingOf(box);
     if (exists === undefined || folderName === undefined) {
       if (exists === undefined) this.tally.failAt(box, `the old server cannot open it: ${why}`);
-      else this.tally.passOver(box, 'the folder name is not valid', exists);
+      else this.tally[exists > 0 ? 'failAt' : 'passOver'](box, 'the folder name is not valid', exists);
       return [];
     }
     const unlisted = exists - listings.length;
@@ -217,7 +221,9 @@ export class ImapMail implements OldMail<RemoteMessage> {
       const [first] = left;
       if (first === undefined) return;
       const why = await this.#fetch(folder, [first], left);
-      if (left.delete(first)) this.tally.leaveOut(placeOf(folder.box, first), unreadable(why));
+      if (!left.delete(first)) continue;
+      this.tally.leaveOut(placeOf(folder.box, first), unreadable(why));
+      if (interruptionIn(why) !== undefined) this.tally.unread ??= folder.box;
     }
     if (left.size > 0) this.tally.unread ??= folder.box;
     for (const uid of left)
@@ -249,9 +255,12 @@ export class ImapMail implements OldMail<RemoteMessage> {
     if (bytes.length > MAX_MESSAGE_BYTES) return this.tally.leaveOut(place, TOO_LARGE);
     if (isPlaceholder(bytes)) return void folder.placeholders.push(message.uid);
     const content = contentOf(bytes, new Date(message.internalDate ?? 0).getTime() || 0);
+    folder.messages.push(remoteMessage(folder, message, content));
+    // A protected message is not remembered, so that every run reads it and names it in its report.
+    const protection = protectionRemark(bytes);
+    if (protection !== undefined) return this.tally.remark(place, protection);
     this.#downloads.keep(keyOf(folder, message.uid), content, bytes);
     this.#readBefore.note(keyOf(folder, message.uid), content);
-    folder.messages.push(remoteMessage(folder, message, content));
   }
 
   /** Reports the placeholders, and drops the folders in which Exchange shows calendars, contacts and tasks. */

@@ -1,7 +1,7 @@
 /**
  * The connection to the IMAP server that mail is imported from. It reconnects when the server closes it, as Dovecot
  * does over one unreadable message. So a request ends in a response, a failure of the requested item, or a lost server.
- * A request that is throttled, or whose token has expired, is repeated on a new connection.
+ * A request that is throttled, meets an outage, or has an expired token is repeated on a new connection.
  */
 import { ImapFlow } from 'imapflow';
 import type { imapAccount } from '../../../admin/transfer-methods.ts';
@@ -34,7 +34,8 @@ export class OldServer {
   #hasLoggedIn = false;
   /** The interruption that ended the last connection, until it is handled. */
   #interruption: Interruption | undefined;
-  #sinceProgress = { interruptions: 0, pausedMs: 0 };
+  #sinceProgress = { interruptions: 0, outages: 0, pausedMs: 0 };
+  #isLoggingIn = false;
   /** Called for each pause. */
   onProgress: (line: string) => void = () => undefined;
   /** The number of reconnections, not counting those for interruptions and renewed tokens. */
@@ -93,7 +94,7 @@ export class OldServer {
 
   /** An import that advances may be interrupted any number of times. */
   noteProgress(): void {
-    this.#sinceProgress = { interruptions: 0, pausedMs: 0 };
+    this.#sinceProgress = { interruptions: 0, outages: 0, pausedMs: 0 };
   }
 
   close(): void {
@@ -124,10 +125,11 @@ export class OldServer {
       const accessToken = (await this.#tokens?.get()) ?? this.#account.accessToken;
       const client = this.#newClient(accessToken);
       let failure: unknown;
+      this.#isLoggingIn = true;
       try {
         await client.connect();
         if (this.#interruption === undefined) {
-          this.#hasLoggedIn = true;
+          [this.#hasLoggedIn, this.#isLoggingIn] = [true, false];
           return client;
         }
       } catch (error) {
@@ -142,8 +144,13 @@ export class OldServer {
     const { host, port, isTls, user, password: pass = '', acceptsAnyCertificate } = this.#account;
     // The IMAP client hides some refusals, and waits out throttling itself: silently, for at most 5 minutes, and only
     // until the server closes the connection, as Exchange then does. Only its log shows every such response.
-    const warn = (entry: { readonly err?: unknown }): void => {
-      if (client === this.#client && this.#isInterrupted(responseIn(entry.err))) setImmediate(() => client.close());
+    const closeIfInterrupted = (said: string | undefined): void => {
+      if (client === this.#client && this.#isInterrupted(said)) setImmediate(() => client.close());
+    };
+    const warn = (entry: { readonly err?: unknown }): void => closeIfInterrupted(responseIn(entry.err));
+    // Exchange can refuse a command without its tag, and then never completes it.
+    const debug = ({ src, msg }: { readonly src?: unknown; readonly msg?: unknown }): void => {
+      if (src === 's' && typeof msg === 'string' && msg.startsWith('* BAD ')) closeIfInterrupted(msg);
     };
     const ignore = (): void => undefined;
     const client: ImapFlow = new ImapFlow({
@@ -155,7 +162,7 @@ export class OldServer {
       tls: acceptsAnyCertificate
         ? { rejectUnauthorized: false }
         : { rejectUnauthorized: true, secureContext: trustedAuthorities() },
-      logger: { trace: ignore, debug: ignore, info: ignore, warn, error: warn, fatal: ignore },
+      logger: { trace: ignore, debug, info: ignore, warn, error: warn, fatal: ignore },
       disableAutoIdle: true,
     });
     // The pending command receives the error.
@@ -172,7 +179,12 @@ export class OldServer {
       // Before the first login, "not connected" means a missing permission. Only an application can renew its token.
       const isFinal =
         (found?.kind === 'notConnected' && !this.#hasLoggedIn) || (found?.kind === 'tokenExpired' && !this.#tokens);
-      if (!isFinal) this.#interruption ??= found;
+      // Exchange also says "unavailable" of a folder or message that it can never read. The others must still come.
+      const isLasting =
+        found?.kind === 'unavailable' &&
+        !this.#isLoggingIn &&
+        this.#sinceProgress.outages >= importLimits.outageRetries;
+      if (!isFinal && !isLasting) this.#interruption ??= found;
     }
     return this.#interruption !== undefined;
   }
@@ -180,16 +192,19 @@ export class OldServer {
   /** Problem('SourceThrottled') */
   async #waitOutInterruption(): Promise<void> {
     if (this.#interruption === undefined) return;
-    const { kind, pauseMs, said } = this.#interruption;
+    const { kind, pauseMs: firstMs, said } = this.#interruption;
     const since = this.#sinceProgress;
+    const isOutage = kind === 'unavailable';
+    const pauseMs = isOutage ? Math.min(firstMs * 2 ** since.outages++, importLimits.assumedPauseMs) : firstMs;
     since.interruptions += 1;
     since.pausedMs += pauseMs;
     if (since.interruptions > importLimits.interruptionsInARow || since.pausedMs > importLimits.pausesInARowMs) {
-      const state = `Cannot continue reading the old server: it keeps deferring requests${this.#quoted(said)}`;
-      throw new Problem('SourceThrottled', `${state}. Run the command again later.`);
+      const why = `Cannot continue reading the old server: it keeps deferring requests${this.#quoted(said)}`;
+      throw new Problem('SourceThrottled', `${why}. Run the command again later.`);
     }
-    if (kind !== 'throttled') this.#tokens?.discard();
-    if (pauseMs > 0) this.onProgress(`The old server is throttling: waiting ${Math.ceil(pauseMs / SECOND_MS)} s`);
+    if (kind !== 'throttled' && !isOutage) this.#tokens?.discard();
+    const state = isOutage ? 'unavailable' : 'throttling';
+    if (pauseMs > 0) this.onProgress(`The old server is ${state}: waiting ${Math.ceil(pauseMs / SECOND_MS)} s`);
     await sleep(this.#clock, pauseMs);
     this.#interruption = undefined;
   }

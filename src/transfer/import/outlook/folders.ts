@@ -4,10 +4,12 @@
  */
 import { isProblem } from '../../../base/problem.ts';
 import { INBOX } from '../../../mail/mailbox-name.ts';
+import { withFormerDecoding } from '../../../mail/message/encoding/former-decoding.ts';
 import { Properties } from '../../../mail/outlook/properties.ts';
 import { nodeIds, type PstFile } from '../../pst/pst-file.ts';
 import { folderNameOf } from '../folder-names.ts';
 import { specialFolder } from '../special-folders.ts';
+import { exportedMailboxes, isRecoverableItems, isSystemName, locationIn } from './export-layout.ts';
 import { outlookImportLimits as limits } from './limits.ts';
 
 export interface OutlookFolder {
@@ -18,6 +20,10 @@ export interface OutlookFolder {
   readonly folderName: string | undefined;
   /** The calendar or address book for its other items. Empty for the default one. */
   readonly collectionName: string;
+  /** The name that 0.5.0 may have given that collection instead. */
+  readonly formerCollectionName: string;
+  /** Whether it is in the trash, also in that of an online archive. */
+  readonly isDeleted: boolean;
   /** Why its items are skipped. */
   readonly refusal: string | undefined;
   /** Whether it is created even if it has no mail. */
@@ -58,7 +64,7 @@ const ROLE_NAMES = [
 ] as const;
 const DEFAULT_CLASSES = { calendar: 'ipf.appointment', contacts: 'ipf.contact', tasks: 'ipf.task' } as const;
 const INTERNAL_CLASS = /^ipf\.(?:configuration|contact\.(?:recipientcache|galcontacts|moc\.|peoplecentric))/;
-const SYNC_ISSUES = /^(?:sync issues|synchronisierungsprobleme|problèmes de synchronisation)$/i;
+const SYNC_ISSUES = /^(?:sync.issues|synchronisierungsprobleme|problèmes.de.synchronisation)$/i;
 
 const INTERNAL = "they are Outlook's own data";
 const NO_PROPERTIES = new Properties(() => undefined);
@@ -112,6 +118,8 @@ type SpecialIds = Partial<Record<Role, number | undefined>> & {
   readonly syncIssues: readonly (number | undefined)[];
   /** The top folder, and those inside it that only wrap the mailbox. */
   readonly wrappers: readonly number[];
+  /** See `exportedMailboxes`. */
+  readonly exported: ReadonlyMap<number, readonly string[]>;
 };
 
 function specialIds(pst: PstFile, stored: ReadonlyMap<number, StoredFolder>): SpecialIds {
@@ -138,12 +146,17 @@ function specialIds(pst: PstFile, stored: ReadonlyMap<number, StoredFolder>): Sp
         outbox: inStore('outbox'),
         sent: inStore('sent'),
       };
-  const inbox = isOst ? stored.get(OST_FOLDERS.inbox) : inboxAmong(folders, fixed.top);
+  const root = { id: nodeIds.rootFolder, parent: nodeIds.rootFolder, name: '' };
+  const exported = exportedMailboxes(isOst ? [] : folders, root, fixed.top);
+  const ownExported = exported.keys().find((id) => exported.get(id)?.length === 0);
+  const inbox = isOst
+    ? stored.get(OST_FOLDERS.inbox)
+    : inboxAmong(folders, ownExported ?? fixed.top, exported.size > 0 ? 1 : limits.folderDepth);
   const referred = (tag: number) => [
     ...idsIn(inbox?.properties, tag),
     ...idsIn(stored.get(nodeIds.rootFolder)?.properties, tag),
   ];
-  const mailboxTop = inbox?.parent ?? fixed.top;
+  const mailboxTop = inbox?.parent ?? ownExported ?? fixed.top;
   const above =
     inbox === undefined
       ? []
@@ -152,6 +165,7 @@ function specialIds(pst: PstFile, stored: ReadonlyMap<number, StoredFolder>): Sp
           .map(({ id }) => id);
   const defaultOf = (role: keyof typeof DEFAULT_CLASSES) =>
     referred(tags[role])[0] ??
+    folders.find(({ parent, name }) => parent === ownExported && name.toLowerCase() === role)?.id ??
     folders.find(({ parent, containerClass }) => parent === mailboxTop && containerClass === DEFAULT_CLASSES[role])?.id;
   return {
     ...fixed,
@@ -163,7 +177,8 @@ function specialIds(pst: PstFile, stored: ReadonlyMap<number, StoredFolder>): Sp
     calendar: defaultOf('calendar'),
     contacts: defaultOf('contacts'),
     tasks: defaultOf('tasks'),
-    wrappers: [fixed.top, ...above.slice(above.indexOf(fixed.top) + 1)],
+    wrappers: exported.size > 0 ? [...exported.keys()] : [fixed.top, ...above.slice(above.indexOf(fixed.top) + 1)],
+    exported,
   };
 }
 
@@ -171,14 +186,17 @@ function specialIds(pst: PstFile, stored: ReadonlyMap<number, StoredFolder>): Sp
  * Only the inbox and the root refer to other special folders. An export may put the whole mailbox inside further
  * folders, but an inbox among several, or beside other mail, is a folder that the user has archived.
  */
-function inboxAmong(folders: readonly StoredFolder[], top: number): StoredFolder | undefined {
+function inboxAmong(folders: readonly StoredFolder[], top: number, maxDepth: number): StoredFolder | undefined {
   const refersToOthers = ({ id, properties }: StoredFolder): boolean =>
     id !== nodeIds.rootFolder && [tags.drafts, tags.calendar].some((tag) => orNothing(() => properties.bytes(tag)));
   const below = Map.groupBy(folders, ({ parent }) => parent);
-  for (let [parent, depth] = [top, 0]; depth < limits.folderDepth; depth++) {
+  for (let [parent, depth] = [top, 0]; depth < maxDepth; depth++) {
     const children = below.get(parent) ?? [];
     const inbox = children.find(refersToOthers) ?? children.find(({ name }) => specialFolder(name) === INBOX);
-    const [only, ...others] = children.filter(({ name }) => specialFolder(name) !== 'Trash');
+    const [only, ...others] = children.filter(
+      ({ name }) =>
+        specialFolder(name) !== 'Trash' && !(isRecoverableItems(name) && name.includes('-')) && !isSystemName(name),
+    );
     if (inbox !== undefined || only === undefined || others.length > 0) return inbox;
     parent = only.id;
   }
@@ -186,7 +204,9 @@ function inboxAmong(folders: readonly StoredFolder[], top: number): StoredFolder
 }
 
 function described(folder: StoredFolder, line: readonly StoredFolder[], special: SpecialIds): OutlookFolder {
-  const own = line.slice(line.findLastIndex(({ id }) => special.wrappers.includes(id)) + 1);
+  const wrapperAt = line.findLastIndex(({ id }) => special.wrappers.includes(id));
+  const own = line.slice(wrapperAt + 1);
+  const above = special.exported.get(line[wrapperAt]?.id ?? 0) ?? [];
   const names = own.map(({ id }) => ROLE_NAMES.find(([role]) => special[role] === id)?.[1]);
   // A special folder is at the top here, wherever the file has it.
   const start = Math.max(0, names.findLastIndex(Boolean));
@@ -194,26 +214,33 @@ function described(folder: StoredFolder, line: readonly StoredFolder[], special:
   const isDefault = [special.calendar, special.contacts, special.tasks].includes(folder.id) || own.length === 0;
   const isOutside = line[0]?.id === nodeIds.rootFolder && own.length === line.length;
   const holdsMail = ['', 'ipf.note', 'ipf.imap'].includes(folder.containerClass) && folder.id !== special.outbox;
-  const refusal = isOutside ? "they are outside the mailbox's folders" : refusalOf(own, special);
+  const refusal = refusalOf(own, special, isOutside);
+  const formerName = withFormerDecoding(() => orNothing(() => folder.properties.text(tags.name))) ?? '';
   return {
     id: folder.id,
-    path: (own.length === 0 ? [folder] : own).flatMap(({ name }) => name || []).join('/'),
-    folderName: folderNameOf(levels),
+    path: [...above, ...(own.length === 0 ? [folder] : own).flatMap(({ name }) => name || [])].join('/'),
+    folderName: folderNameOf([...above, ...levels]),
     collectionName: isDefault ? '' : folder.name,
+    formerCollectionName: isDefault && special.exported.size === 0 ? '' : formerName,
+    isDeleted: specialFolder(levels[0] ?? '') === 'Trash',
     refusal,
     isMailFolder: holdsMail && refusal === undefined && folder.properties !== NO_PROPERTIES,
   };
 }
 
-function refusalOf(own: readonly StoredFolder[], special: SpecialIds): string | undefined {
-  const first = own[0]?.name ?? '';
-  // Exchange exports it unless it is given -ExcludeDumpster, and never translates its name.
-  if (first === 'Recoverable Items') return 'they were deleted for good there';
-  const isInternal = ({ id, containerClass, properties }: StoredFolder): boolean =>
+function refusalOf(own: readonly StoredFolder[], special: SpecialIds, isOutside: boolean): string | undefined {
+  // A later part of an export may have such folders without the mailbox beside them.
+  const first = own[locationIn(own[0]?.name ?? '') === undefined ? 0 : 1]?.name ?? '';
+  // Exchange exports it unless it is given -ExcludeDumpster.
+  if ((isOutside ? own.map(({ name }) => name) : [first]).some(isRecoverableItems))
+    return 'they were deleted for good there';
+  if (isOutside) return "they are outside the mailbox's folders";
+  const isInternal = ({ id, name, containerClass, properties }: StoredFolder): boolean =>
+    (special.exported.size > 0 && isSystemName(name)) ||
     special.syncIssues.includes(id) ||
     INTERNAL_CLASS.test(containerClass) ||
     orNothing(() => properties.flag(tags.isHidden)) === true;
-  return SYNC_ISSUES.test(first) || own.some(isInternal) ? INTERNAL : undefined;
+  return SYNC_ISSUES.test(first) || isSystemName(first) || own.some(isInternal) ? INTERNAL : undefined;
 }
 
 /** For data whose loss changes only how folders are named. */

@@ -8,6 +8,9 @@ import { isProblem } from '../../../base/problem.ts';
 import { addKeywords } from '../../../mail/flags.ts';
 import { MAX_KEYWORDS } from '../../../mail/limits.ts';
 import { normaliseMailboxName } from '../../../mail/mailbox-name.ts';
+import { withFormerDecoding } from '../../../mail/message/encoding/former-decoding.ts';
+import { isRightsProtected, RIGHTS_PROTECTED } from '../../../mail/message/rights-protection.ts';
+import { classOf } from '../../../mail/outlook/item.ts';
 import { arrivalMsOf } from '../../../mail/outlook/mime/header.ts';
 import { mimeMessageOf } from '../../../mail/outlook/mime/message.ts';
 import { named, propertySets } from '../../../mail/outlook/properties.ts';
@@ -57,14 +60,14 @@ interface BuiltMessage extends SourceMessage {
 
 /** Set while an OST has downloaded only the header. */
 const IS_HEADER_ONLY = named(propertySets.common, 0x8578);
+const CONTENT_CLASS = ['content-class', 'Content-Class'].map((name) => named(propertySets.internetHeaders, name));
 
 /** Problem('MailboxFull' | 'MailboxNotFound' | …) */
 export async function importMessages(folders: readonly SurveyedFolder[], parts: MessageImportParts): Promise<Counts> {
   const { port, target, tally } = parts;
   const wasSent = new Uint8Array(folders.reduce((sum, { mail }) => sum + mail.length, 0));
   const pass = await withRetries(port.rest, async () => {
-    const held = new HeldMail(await heldMessages(port, nameInRequests(target)), target.targetFolder);
-    await using next = new Pass(parts, held, wasSent);
+    await using next = new Pass(parts, await heldMessages(port, nameInRequests(target)), wasSent);
     return await next.run(folders);
   });
   for (const { place, why, count } of pass.tally.leftOut) tally.passOver(place, why, count);
@@ -77,14 +80,16 @@ class Pass implements Counts {
   readonly tally = new Tally();
   readonly #parts: MessageImportParts;
   readonly #held: HeldMail;
+  readonly #heldDatesMs: ReadonlySet<number>;
   /** By an entry's index, for all passes. */
   readonly #wasSent: Uint8Array;
   #batch: BuiltMessage[] = [];
   #storing: Promise<void> = Promise.resolve();
 
-  constructor(parts: MessageImportParts, held: HeldMail, wasSent: Uint8Array) {
+  constructor(parts: MessageImportParts, held: readonly HeldMessage[], wasSent: Uint8Array) {
     this.#parts = parts;
-    this.#held = held;
+    this.#held = new HeldMail(held, parts.target.targetFolder, true);
+    this.#heldDatesMs = new Set(held.map(({ internalDateMs }) => internalDateMs));
     this.#wasSent = wasSent;
   }
 
@@ -127,7 +132,9 @@ class Pass implements Counts {
     const fullName = folderOf({ folderName }, this.#parts.target.targetFolder);
     if (normaliseMailboxName(fullName) === undefined) return skip(`invalid folder name: ${reported(fullName)}`);
     try {
-      const message = buildMessage(this.#parts, id, folderName);
+      const mayBeHeldOtherwise = (current: HeldMessage): boolean =>
+        this.#heldDatesMs.has(current.internalDateMs) && !this.#held.hasElsewhere(current);
+      const message = buildMessage(this.#parts, id, folderName, mayBeHeldOtherwise);
       if (typeof message === 'string') return skip(message);
       for (const remark of message.remarks) this.tally.remark(placeOf(this.#parts, folder, id), reported(remark));
       return message;
@@ -176,19 +183,28 @@ function* entriesOf(folders: readonly SurveyedFolder[]): Generator<Entry> {
 }
 
 /** Returns the message, or the reason why it is skipped. Problem('SourceDamaged' | 'TooLarge') */
-function buildMessage({ pst, addresses }: MessageImportParts, id: number, folderName: string): BuiltMessage | string {
+function buildMessage(
+  { pst, addresses }: MessageImportParts,
+  id: number,
+  folderName: string,
+  mayBeHeldOtherwise: (current: HeldMessage) => boolean,
+): BuiltMessage | string {
   const item = pst.item(id);
   if (item.properties.flag(IS_HEADER_ONLY)) return 'Outlook has downloaded only its header';
   const remarks: string[] = [];
   const { addressOf, earlier } = addresses.forItem();
   const bytes = mimeMessageOf(item, { addressOf, remark: (text) => void remarks.push(text) });
   if (bytes.length > MAX_MESSAGE_BYTES) return TOO_LARGE;
+  // Mail that never left Exchange has no header that says so.
+  const classes = [classOf(item), ...CONTENT_CLASS.map((key) => item.properties.text(key))];
+  if (/\brpmsg\b/i.test(classes.join()) || isRightsProtected(bytes)) remarks.push(RIGHTS_PROTECTED);
   // IMAP has only whole seconds.
   const internalDateMs = Math.floor((arrivalMsOf(item.properties) ?? 0) / 1_000) * 1_000;
   const versionOf = (each: Buffer) => ({ folderName, internalDateMs, sizeBytes: each.length, crc32: crc32(each) });
   const current = versionOf(bytes);
-  const others = earlier().map((lookup) =>
-    versionOf(mimeMessageOf(pst.item(id), { addressOf: lookup, remark: () => undefined })),
-  );
-  return { ...current, ...marksOf(item), bytes, remarks, versions: [current, ...others] };
+  const rebuilt = (lookup: typeof addressOf) =>
+    versionOf(mimeMessageOf(pst.item(id), { addressOf: lookup, remark: () => undefined }));
+  const others = earlier().map(rebuilt);
+  const former = mayBeHeldOtherwise(current) ? withFormerDecoding(() => [addressOf, ...earlier()].map(rebuilt)) : [];
+  return { ...current, ...marksOf(item), bytes, remarks, versions: [current, ...others, ...former] };
 }

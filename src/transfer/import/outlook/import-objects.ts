@@ -2,15 +2,19 @@
  * Stores the events, tasks and contacts of a PST or OST file. Each is converted to the text of an .ics or .vcf file,
  * and then imported like such a file, so it is checked and matched by the same rules.
  */
+import { present } from '../../../base/assert.ts';
 import { isProblem } from '../../../base/problem.ts';
 import { reasonOf } from '../../../contacts/imported-file.ts';
 import { type FileItem, readFile } from '../../../dav/transfer/read-file.ts';
+import { withFormerDecoding } from '../../../mail/message/encoding/former-decoding.ts';
 import { calendarObjectOf } from '../../../mail/outlook/calendar/calendar-object.ts';
 import { cardOf } from '../../../mail/outlook/contacts/card.ts';
+import { cardUidOf } from '../../../mail/outlook/contacts/contact.ts';
 import type { OutlookItem } from '../../../mail/outlook/item.ts';
 import type { MergeTarget } from '../../merge/merge-mailbox.ts';
 import type { AskAsOwner } from '../../merge/owner-requests.ts';
 import { importIntoCollection, remarksOf, whyFileFailed } from '../import-collections.ts';
+import { UID_LINE, withCopiesApart } from './event-copies.ts';
 import { orNothing } from './folders.ts';
 import type { Counts } from './import-messages.ts';
 import { type OutlookSource, placeOf, reported, type SurveyedFolder } from './survey.ts';
@@ -33,10 +37,18 @@ export async function importObjects(folders: readonly SurveyedFolder[], parts: O
     done += count;
     parts.onProgress(done, total);
   };
-  for (const folder of folders) {
-    for (const kind of ['calendar', 'addressBook'] as const) {
-      if (folder[kind].length === 0) continue;
-      const counts = await importFolder(folder, kind, parts, onItems);
+  const calendars = folders.filter(({ calendar }) => calendar.length > 0).map((folder) => [folder]);
+  // Folders of the same name become one address book, so the copies of a contact are looked for in them all.
+  const books = Map.groupBy(
+    folders.filter(({ addressBook }) => addressBook.length > 0),
+    ({ collectionName }) => collectionName,
+  );
+  for (const [kind, groups] of [
+    ['calendar', calendars],
+    ['addressBook', books.values()],
+  ] as const) {
+    for (const group of groups) {
+      const counts = await importFolders(group, kind, parts, onItems);
       imported += counts.imported;
       alreadyThere += counts.alreadyThere;
     }
@@ -44,54 +56,59 @@ export async function importObjects(folders: readonly SurveyedFolder[], parts: O
   return { imported, alreadyThere };
 }
 
-async function importFolder(
-  folder: SurveyedFolder,
+async function importFolders(
+  folders: readonly SurveyedFolder[],
   kind: Kind,
   parts: ObjectImportParts,
   onItems: (count: number) => void,
 ): Promise<Counts> {
   const { ask, target, tally } = parts;
-  const place = `${parts.path}: ${reported(folder.path)}`;
-  const items = fileItems(folder, kind, parts, onItems);
-  const result = await importIntoCollection(items, kind, () => ({ name: folder.collectionName }), target, ask).catch(
-    whyFileFailed,
-  );
+  const first = present(folders[0], 'A group has a folder');
+  const folderOf = new Map(folders.flatMap((folder) => folder[kind].map((id) => [id, folder] as const)));
+  const place = `${parts.path}: ${reported(first.path)}`;
+  const items = fileItems([...folderOf.keys()], kind, parts, onItems);
+  const details = () => ({ name: first.collectionName, formerName: first.formerCollectionName });
+  const result = await importIntoCollection(items, kind, details, target, ask).catch(whyFileFailed);
   if (typeof result === 'string') {
-    tally.passOver(place, result, folder[kind].length);
+    tally.failAt(place, result, folderOf.size);
     return { imported: 0, alreadyThere: 0 };
   }
-  for (const remark of remarksOf(place, result, ({ line }) => placeOf(parts, folder, line)))
-    tally.passOver(remark.place, remark.why, remark.count);
+  for (const remark of remarksOf(place, result, ({ line }) => placeOf(parts, folderOf.get(line) ?? first, line)))
+    tally.passOver(remark.place, remark.why.replace(/the entry in line \d+$/, 'another item'), remark.count);
   return { imported: result.added + result.updated, alreadyThere: result.unchanged };
 }
 
 /** The `line` of each result is the id of its item. */
 function* fileItems(
-  folder: SurveyedFolder,
+  all: readonly number[],
   kind: Kind,
   parts: ObjectImportParts,
   onItems: (count: number) => void,
 ): Generator<FileItem> {
-  const siblings = new Set(folder[kind]);
+  // A group refers to its members by UID, which only the first of several copies keeps.
+  const cardUid = (id: number) => orNothing(() => cardUidOf(parts.pst.item(id).properties));
+  const siblings = new Set(
+    kind === 'calendar' ? [] : new Map(all.toReversed().map((id) => [cardUid(id), id])).values(),
+  );
+  const quietText = (id: number): string =>
+    orNothing(() => textOf(id, { kind, siblings }, parts, () => undefined)) ?? '';
   // An invitation to single dates of a series leaves an item for each, and a calendar has one object for them all.
-  const uidOf = (id: number): string | number =>
-    /^UID:.*(?:\r\n .*)*/m.exec(orNothing(() => textOf(id, { kind, siblings }, parts, () => undefined)) ?? '')?.[0] ??
-    id;
-  const groups = Map.groupBy(folder[kind], kind === 'calendar' ? uidOf : (id) => id);
+  const groups = Map.groupBy(all, (id) => (kind === 'calendar' && quietText(id).match(UID_LINE)?.[0]) || id);
   for (const ids of groups.values()) {
     const found: FileItem[] = [];
     const texts = ids.flatMap((line) => {
       try {
-        return textOf(line, { kind, siblings }, parts, (text) =>
-          found.push({ kind: 'warning', line, name: '', reason: reported(text) }),
+        const text = textOf(line, { kind, siblings }, parts, (remark) =>
+          found.push({ kind: 'warning', line, name: '', reason: reported(remark) }),
         );
+        return { text, formerText: () => withFormerDecoding(() => quietText(line)) };
       } catch (error) {
         if (!isProblem(error)) throw error;
         found.push({ kind: 'skipped', line, name: '', reason: error.message });
         return [];
       }
     });
-    yield* [...found, ...objectsIn(texts.join(''), kind, ids[0] ?? 0)];
+    yield* [...found, ...objectsIn(withCopiesApart(texts).join(''), kind, ids[0] ?? 0)];
     onItems(ids.length);
   }
 }

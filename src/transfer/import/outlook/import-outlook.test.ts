@@ -1,71 +1,16 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
-import { present } from '../../../base/assert.ts';
+import { test } from 'node:test';
 import { temporaryProblem } from '../../../base/problem.ts';
 import { messageMethods } from '../../../copy-api/mailboxes/message-methods.ts';
 import { labelsOf, labelsSubject } from '../../../dav/front/labels.ts';
 import { readPersonal } from '../../../dav/front/personal-properties.ts';
-import { readAll, startDavWorld, targetOf } from '../../../dav/testing/dav-world.ts';
-import type { Json } from '../../../jmap/testing/jmap-world.ts';
-import { named, propertySets, propertyTypes } from '../../../mail/outlook/properties.ts';
-import type { PlainItem, Values } from '../../../mail/outlook/testing/items.ts';
-import { entryId, type PlainFolder, type PstOptions, pstBytes, pstOf } from '../../pst/testing/pst-writer.ts';
+import { propertyTypes } from '../../../mail/outlook/properties.ts';
+import type { Values } from '../../../mail/outlook/testing/items.ts';
+import { entryId, type PstOptions, pstBytes, pstOf } from '../../pst/testing/pst-writer.ts';
 import { CATEGORIES, FORMATS, noise, note } from '../../pst/testing/sample-items.ts';
-import { ImportedBefore } from '../import-history.ts';
-import { folderWith, found } from '../testing/old-files.ts';
-import { importOutlookFiles, type OutlookImport } from './import-outlook.ts';
+import { folder, item, start, times, withOne } from '../testing/outlook-world.ts';
 
-const NOTHING = { inSource: 0, imported: 0, alreadyThere: 0, leftOut: 0, report: [] };
 const BO = '/o=Firm/cn=Recipients/cn=bo';
-
-async function start(t: TestContext) {
-  const world = await startDavWorld(t);
-  const anna = await world.addUser('anna@a.test');
-  const finder = present(world.finders[0], 'The world has started');
-  const history = join(folderWith({}), 'imported.json');
-  const ask = async (method: string, body: Uint8Array, timeoutMs: number) => {
-    await finder.whenActive(10_000);
-    return await present(finder.active(), 'It is active').rpc.ask(method, body, timeoutMs);
-  };
-  const bring = async (file: Buffer | readonly PlainFolder[], given: Partial<OutlookImport> = {}) => {
-    const folder = folderWith({ 'a.pst': Buffer.isBuffer(file) ? file : pstBytes(file) });
-    const port = { ask, rest: () => new Promise<void>((resolve) => setImmediate(resolve)) };
-    const run = {
-      target: { ...anna.user, targetFolder: null },
-      port,
-      before: new ImportedBefore(history),
-      x500Addresses: [],
-    };
-    const result = await importOutlookFiles(
-      found(folder).outlookFiles,
-      { ...run, onProgress: () => undefined, monotonicMs: () => 0, ...given },
-      NOTHING,
-    );
-    const report = result.report.map(({ place, why }) => `${place.slice(folder.length + 1)}: ${why}`);
-    return { counts: [result.imported, result.alreadyThere, result.leftOut], report };
-  };
-  const emails = async (): Promise<Json[]> => {
-    const { ids } = await anna.call('Email/query', {});
-    return (
-      await anna.call('Email/get', { ids, properties: ['subject', 'keywords', 'from', 'receivedAt', 'mailboxIds'] })
-    ).list;
-  };
-  /** The folders that have mail, or that a new mailbox lacks, with their counts. */
-  const folders = () =>
-    anna.store
-      .folders(anna.mailbox.id)
-      .filter(({ name, specialUse, messageCount }) => messageCount > 0 || (specialUse === null && name !== 'INBOX'))
-      .map(({ name, messageCount }) => `${name} ${messageCount}`)
-      .sort();
-  return { world, anna, ask, bring, emails, folders };
-}
-
-const withOne = (name: string, rest: Partial<PlainFolder> = {}): PlainFolder => ({
-  name,
-  items: [note(name)],
-  ...rest,
-});
 
 test('Outlook import: special folders in an unknown language: they are found by their references', async (t) => {
   const { bring, folders } = await start(t);
@@ -226,7 +171,8 @@ test('Outlook import: damaged items, attachments and folders: the rest is stored
   ];
   const bytes = pstBytes(tree, plain);
   for (const mark of ['IN-AN-ITEM', 'IN-A-FILE', 'IN-A-NAME']) bytes[bytes.indexOf(mark, 0, 'utf16le')] = 0;
-  const { counts, report } = await bring(bytes);
+  const { counts, report, unread } = await bring(bytes);
+  assert.equal(unread, 'a.pst');
   assert.deepEqual(
     [counts, folders()],
     [
@@ -245,6 +191,7 @@ test('Outlook import: damaged items, attachments and folders: the rest is stored
   assert.deepEqual(await bring(Buffer.from('!BDN')), {
     counts: [0, 0, 1],
     report: ['a.pst: it does not begin like an Outlook data file'],
+    unread: 'a.pst',
   });
 });
 
@@ -267,18 +214,7 @@ test('Outlook import: a lost page of the index: its items are named from the tab
 });
 
 test('Outlook import: events, tasks and contacts: each goes into the collection of its folder, once', async (t) => {
-  const { world, anna, bring, folders } = await start(t);
-  const at = (hour: number) => new Date(Date.UTC(2026, 2, 1, hour));
-  const times = { [named(propertySets.appointment, 0x820d)]: at(9), [named(propertySets.appointment, 0x820e)]: at(10) };
-  const item = (kind: string, name: string, values: Values = {}): PlainItem => ({
-    values: { 26: `IPM.${kind}`, 55: name, 12289: name, 12299: noise(16, name), ...values },
-  });
-  const folder = (name: string, kind: string, items: PlainItem[], below: PlainFolder[] = []) => ({
-    name,
-    values: { 13843: `IPF.${kind}` },
-    items,
-    folders: below,
-  });
+  const { bring, folders, objects } = await start(t);
   const tree = [
     folder(
       'Kalender',
@@ -302,14 +238,7 @@ test('Outlook import: events, tasks and contacts: each goes into the collection 
     report.join('\n'),
     /^a\.pst: Deleted Items, "Gone": it was deleted there\na\.pst: Kalender, "Timeless": it has no start time$/,
   );
-  const { collections } = await world.client.call('home', targetOf(anna));
-  const stored = collections.map(async ({ kind, name, properties }) =>
-    (await readAll(world, targetOf(anna, { kind, name }))).map(
-      ({ text = '' }) =>
-        `${name === 'default' ? kind : properties['displayName']}: ${/^(?:SUMMARY|FN):(.*)/m.exec(text)?.[1]}`,
-    ),
-  );
-  assert.deepEqual((await Promise.all(stored)).flat().sort(), [
+  assert.deepEqual(await objects(), [
     'Club: Match',
     'Suppliers: Bo',
     'addressBook: Zoë',

@@ -1,5 +1,7 @@
 /** Imports the PST and OST files that Import-Mailbox has found, one after the other. */
 import { errorCode, isProblem, messageOf } from '../../../base/problem.ts';
+import { hasLostLetters } from '../../../base/text/file-text.ts';
+import { personKeys } from '../../../mail/outlook/people.ts';
 import { ownerOf, ownerRequests } from '../../merge/owner-requests.ts';
 import { openFile, PstFile } from '../../pst/pst-file.ts';
 import type { ImportResult } from '../import-mail.ts';
@@ -44,7 +46,8 @@ export async function importOutlookFiles(
   }
   const leftOut = others.leftOut + tally.notTaken;
   const report = [...others.report, ...tally.leftOut];
-  return { inSource: imported + alreadyThere + leftOut, imported, alreadyThere, leftOut, report };
+  const unread = others.unread ?? tally.unread;
+  return { inSource: imported + alreadyThere + leftOut, imported, alreadyThere, leftOut, report, unread };
 }
 
 async function importFile(path: string, run: OutlookImport, tally: Tally): Promise<Counts> {
@@ -60,7 +63,16 @@ async function importFile(path: string, run: OutlookImport, tally: Tally): Promi
   const source = { path, pst: new PstFile({ sizeBytes: file.sizeBytes, read }), tally };
   const addresses = new X500Addresses(run.x500Addresses, run.before);
   const firstRemark = tally.leftOut.length;
-  const folders = survey(source, (item) => orNothing(() => addresses.learnFrom(item)));
+  const damagedNames = new Set<string>();
+  const folders = survey(source, (item) =>
+    orNothing(() => {
+      addresses.learnFrom(item);
+      const name = item.properties.text(personKeys.author.name) ?? item.properties.text(personKeys.sender.name) ?? '';
+      if (hasLostLetters(name) && damagedNames.size < limits.reportedPeople) damagedNames.add(reported(name));
+    }),
+  );
+  for (const name of damagedNames)
+    tally.remark(path, `letters of the sender "${name}" have become question marks. Export to a Unicode PST file`);
   const created = folders.flatMap(({ isMailFolder, folderName }) => (isMailFolder && folderName ? { folderName } : []));
   await importFolders(created, { ...run, tally });
   const owner = ownerOf(target);
@@ -74,6 +86,7 @@ async function importFile(path: string, run: OutlookImport, tally: Tally): Promi
   // The first line of the report is shown as a warning.
   const summary = new Tally();
   reportDamage({ ...source, tally: summary });
+  if (source.pst.database.damage !== undefined) tally.unread ??= path;
   addresses.reportUnknown(path, summary);
   tally.leftOut.splice(firstRemark, 0, ...summary.leftOut);
   return { imported: mail.imported + objects.imported, alreadyThere: mail.alreadyThere + objects.alreadyThere };

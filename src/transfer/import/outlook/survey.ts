@@ -3,6 +3,7 @@
  * be imported. It reads no bodies and no attachments, and keeps only the id of each item.
  */
 import { isProblem } from '../../../base/problem.ts';
+import { isFormerDecoding, withFormerDecoding } from '../../../mail/message/encoding/former-decoding.ts';
 import { hasClass, type OutlookItem, subjectOf } from '../../../mail/outlook/item.ts';
 import { arrivalMsOf } from '../../../mail/outlook/mime/header.ts';
 import type { Properties } from '../../../mail/outlook/properties.ts';
@@ -28,9 +29,11 @@ const CODE_PAGE_SAMPLES = 100;
 export function survey(source: OutlookSource, onItem: (item: OutlookItem) => void): SurveyedFolder[] {
   const { path, pst, tally } = source;
   const { parents, items } = listNodes(pst);
-  pst.codePage = commonCodePage(pst, items);
+  const formerCodePage = withFormerDecoding(() => commonCodePage(pst, items));
+  const codePage = formerCodePage ?? commonCodePage(pst, items);
+  pst.codePage = () => (isFormerDecoding() ? formerCodePage : codePage);
   const folders = readFolders(pst, parents, (name, why) =>
-    tally.remark(path, `a folder cannot be read, so its items are in "${name}": ${why}`),
+    tally.failAt(path, `a folder cannot be read, so its items are in "${name}": ${why}`, 0),
   );
   return folders.map((folder) => surveyFolder(source, folder, items.get(folder.id) ?? [], onItem));
 }
@@ -69,7 +72,7 @@ function surveyFolder(
   const refusal = folder.refusal ?? (folder.folderName === undefined ? 'its name is not valid here' : undefined);
   if (refusal !== undefined) {
     if (indexed.length > 0)
-      tally.passOver(
+      tally[folder.refusal === undefined ? 'failAt' : 'passOver'](
         `${source.path}: ${folder.path}`,
         `${indexed.length} of its items were skipped: ${refusal}`,
         indexed.length,
@@ -83,7 +86,7 @@ function surveyFolder(
     try {
       const item = pst.item(id);
       const [kind, arrivalMs] = [kindOf(item), arrivalMsOf(item.properties) ?? 0];
-      if (kind !== 'mail' && /^Trash(?:\/|$)/.test(folder.folderName ?? '')) {
+      if (kind !== 'mail' && folder.isDeleted) {
         tally.passOver(placeOf(source, folder, id), 'it was deleted there');
         continue;
       }
@@ -128,7 +131,7 @@ function reportUnreadable(source: OutlookSource, folder: OutlookFolder, reasons:
   if (reasons.size > 0)
     forEachRow(source.pst, folder, (id, row) => reasons.has(id) && places.set(id, placeOf(source, folder, id, row)));
   for (const [id, why] of reasons)
-    source.tally.failAt(places.get(id) ?? placeOf(source, folder, id), `it cannot be read: ${why}`);
+    source.tally.passOver(places.get(id) ?? placeOf(source, folder, id), `it cannot be read: ${why}`);
 }
 
 /** Names an item so that a person can find it in Outlook: `anna.pst: Inbox, "Offer" of 2026-03-01`. */

@@ -35,6 +35,8 @@ export class ExchangeOnline {
   readonly tokenFailures: number[] = [];
   readonly sentUids: number[] = [];
   expiredSessions = 0;
+  /** The folder of the last EXAMINE. */
+  examined = '';
   /** Called before each command, and before each message as `MESSAGE`. A result ends the command. */
   interrupt: (verb: string) => string | undefined = () => undefined;
   readonly #folders: Readonly<Record<string, readonly string[]>>;
@@ -92,7 +94,7 @@ export class ExchangeOnline {
       else if (verb === 'NAMESPACE') say('NAMESPACE (("" "/")) NIL NIL');
       else if (verb === 'LIST') for (const name of Object.keys(this.#folders)) say(`LIST () "/" "${name}"`);
       else if (verb === 'EXAMINE') {
-        session.open = this.#folders[words.replaceAll('"', '')] ?? [];
+        session.open = this.#folders[this.examined] ?? [];
         say(`${session.open.length} EXISTS\r\n* OK [UIDVALIDITY 14] UIDVALIDITY value`);
       } else if (verb === 'FETCH') return this.#fetch(session.open, words, say, interruption);
       return undefined;
@@ -102,8 +104,11 @@ export class ExchangeOnline {
       .on('error', () => undefined)
       .on('line', (line) => {
         const [, tag, verb = '', words = ''] = /^(\S+) (?:UID )?(\S+) ?(.*)$/.exec(line) ?? [];
+        if (verb === 'EXAMINE') this.examined = words.replaceAll('"', '');
         const end = interruption(verb) ?? answer(verb, words) ?? 'OK completed.';
         if (end.startsWith('BYE')) socket.end(`* ${end}\r\n`);
+        // Exchange can write this one without a tag.
+        else if (end.startsWith('Server')) socket.end(`${end}\r\n`);
         else if (end.includes('\r\n* BYE')) socket.end(`${tag} ${end}\r\n`);
         else socket.write(`${tag} ${end}\r\n`);
       });
