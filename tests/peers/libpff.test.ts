@@ -13,6 +13,7 @@ import { hasProgram } from '../../scripts/peers.ts';
 import { sha256 } from '../../src/base/checksum.ts';
 import { type OutlookItem, subjectOf } from '../../src/mail/outlook/item.ts';
 import { mimeMessageOf } from '../../src/mail/outlook/mime/message.ts';
+import { bitmapIn } from '../../src/mail/outlook/mime/ole-picture.ts';
 import { conversionWith } from '../../src/mail/outlook/testing/items.ts';
 import { nodeTypes, openFile, PstFile } from '../../src/transfer/pst/pst-file.ts';
 import { writePst } from '../../src/transfer/pst/testing/pst-writer.ts';
@@ -52,10 +53,10 @@ function theirs(path: string): { items: unknown[][]; hashes: string[] } {
   return { items, hashes: exported.concat(hashes).sort() };
 }
 
-function filesOf(item: OutlookItem): string[] {
+function filesOf(item: OutlookItem, unwrap = (file: Buffer) => file): string[] {
   return item.attachments().flatMap((attachment) => {
     const [inner, content] = [attachment.item(), attachment.content()];
-    return inner === undefined ? (content === undefined ? [] : hashOf(content)) : filesOf(inner);
+    return inner === undefined ? (content === undefined ? [] : hashOf(unwrap(content))) : filesOf(inner, unwrap);
   });
 }
 
@@ -88,7 +89,8 @@ async function compare(path: string): Promise<[number, number]> {
   assert.deepEqual([compared(items), hashes], [compared(expected.items), expected.hashes], path);
   for (const { id } of nodes) {
     const inMime = await filesInMime(mimeMessageOf(pst.item(id), conversionWith()));
-    const missing = filesOf(pst.item(id)).filter((hash) => !inMime.includes(hash));
+    // Rich text shows the picture of an OLE object in place of the object.
+    const missing = filesOf(pst.item(id), (file) => bitmapIn(file) ?? file).filter((hash) => !inMime.includes(hash));
     assert.deepEqual(missing, [], `${path}: ${subjectOf(pst.item(id).properties)}`);
   }
   return [items.length, hashes.length];

@@ -2,7 +2,7 @@
 import { KIB, MIB, MINUTE_MS } from '../../base/units.ts';
 
 export const unpackLimits = {
-  /** A larger message is unpacked on another thread. */
+  /** A larger message, or one with rich text, is unpacked on another thread. */
   inPlaceBytes: 16 * KIB,
   /** Per storage group: the unpacked parts of the messages that were just read. */
   cacheBytes: 48 * MIB,

@@ -1,8 +1,12 @@
 /** winmail.dat through JMAP. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { wholeOf } from '../../base/pieces.ts';
 import { Problem } from '../../base/problem.ts';
+import { CONTRACT, compressedRtf } from '../../mail/outlook/testing/rtf.ts';
 import { fileOf, tnefOf, tnefPart, withCoverText } from '../../mail/outlook/testing/tnef.ts';
+import { unpackedView } from '../../mail/outlook/tnef/unpacked-view.ts';
+import type { AccountContext } from '../core/method.ts';
 import { appendEmail, assertEmail, createEmail, getEmail } from '../testing/emails.ts';
 import { JmapWorld, type Json, type WorldOptions } from '../testing/jmap-world.ts';
 import { unpackLimits } from './limits.ts';
@@ -86,6 +90,24 @@ test('winmail.dat: queries: find its text and files, and agree with hasAttachmen
     added.map(({ id }: Json) => id),
     [later],
   );
+});
+
+test('winmail.dat: a small message with rich text: the other thread formats it, and its parts download', async (t) => {
+  let calls = 0;
+  const unpacker: AccountContext['ports']['unpacker'] = async ({ message, structure }) => {
+    calls++;
+    return unpackedView(await wholeOf(message, () => Promise.resolve()), structure);
+  };
+  const { jo, append } = await start(t, { ports: { unpacker } });
+  await getEmail(jo, await append(mailWith(STREAM)));
+  assert.equal(calls, 0);
+  const id = await append(
+    mailWith(tnefOf({ values: { 4105: compressedRtf(CONTRACT) }, attachments: [fileOf('a', 'b')] })),
+  );
+  const { blobId, htmlBody, attachments } = await getEmail(jo, id);
+  const html = String(await jo.download(htmlBody[0].blobId));
+  assert.ok(html.includes('<s>9000</s>') && html.includes(`"cid:${attachments[0].cid}"`), html);
+  assert.deepEqual([String(await jo.download(`${blobId}_2_2`)), calls], ['b', 1]);
 });
 
 test('winmail.dat: a large message for which the other thread fails: is shown as it is stored', async (t) => {

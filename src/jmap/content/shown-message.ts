@@ -76,8 +76,16 @@ async function cachedView(context: AccountContext, blobId: string, bytes: Pieces
 /** Undefined if the worker thread fails. It has logged the reason, and the message is then shown as it is stored. */
 async function unpack({ account, ports }: AccountContext, bytes: Pieces, structure: MessageStructure) {
   const { slice, mailboxId } = account;
-  if (ports.unpacker === undefined || bytes.sizeBytes <= unpackLimits.inPlaceBytes)
-    return unpackedView(await wholeOf(bytes, slice.step), structure);
+  if (ports.unpacker === undefined) return unpackedView(await wholeOf(bytes, slice.step), structure);
+  if (bytes.sizeBytes <= unpackLimits.inPlaceBytes) {
+    // A few kilobytes of compressed rich text can become a megabyte of HTML, so only the other thread formats it.
+    let hasRichText = false;
+    const view = unpackedView(await wholeOf(bytes, slice.step), structure, () => {
+      hasRichText = true;
+      return false;
+    });
+    if (!hasRichText) return view;
+  }
   const read: Pieces['read'] = (...range) => slice.step().then(() => bytes.read(...range));
   try {
     return await ports.unpacker({ mailboxId, structure, message: { sizeBytes: bytes.sizeBytes, read } });

@@ -4,17 +4,23 @@ import { decodeCharset } from '../message/encoding/charset.ts';
 import { charsetOf } from './code-pages.ts';
 import { htmlAsText } from './html-as-text.ts';
 import type { Conversion, OutlookItem } from './item.ts';
+import { MAX_HTML_PER_RTF_BYTE, MAX_RTF_HTML_CHARACTERS } from './limits.ts';
 import { type Properties, propertyTypes } from './properties.ts';
+import { type RichText, richTextOf } from './rich-text.ts';
 import { decompressRtf } from './rtf/compressed-rtf.ts';
 import { type RtfBody, readRtf } from './rtf/rtf-body.ts';
 import { type Picture, picturesIn } from './rtf/rtf-pictures.ts';
+import { hasAllWords } from './words.ts';
 
 export interface Body {
   /** Defined whenever the item has any body. Lines end in LF, here and in `html`. */
   readonly text: string | undefined;
   readonly html: string | undefined;
+  /** Present if `html` was made from rich text. */
+  readonly rich?: RichText;
 }
 
+const RTF_IN_SYNC = 0x0e1f;
 const PLAIN_BODY = 0x1000;
 const RTF_BODY = 0x1009;
 const HTML_BODY = 0x1013;
@@ -25,15 +31,20 @@ const NATIVE_IS_PLAIN = 1;
 /** Browsers look for a page's charset within this many bytes. */
 const META_BYTES = 1_024;
 
-/**
- * A body that is damaged or too large gets a remark, and the others are used. `onPicture` receives the pictures of an
- * RTF body. Without it, they get a remark too.
- */
+interface BodyOptions {
+  /** Rich text becomes HTML. */
+  readonly formats?: boolean;
+  /** Receives the pictures of rich text that becomes plain text. Without it, they get a remark. */
+  readonly onPicture?: (picture: Picture) => void;
+}
+
+/** A body that is damaged or too large gets a remark, and the others are used. */
 export function bodyOf(
-  { properties }: OutlookItem,
-  conversion: Pick<Conversion, 'remark' | 'maxBodyCharacters'>,
-  onPicture?: (picture: Picture) => void,
+  item: OutlookItem,
+  conversion: Omit<Conversion, 'addressOf'>,
+  { formats = false, onPicture }: BodyOptions = {},
 ): Body {
+  const { properties } = item;
   const { maxBodyCharacters = Infinity } = conversion;
   const fitted = (text: string | undefined): string | undefined => {
     const isLong = text !== undefined && text.length > maxBodyCharacters;
@@ -45,27 +56,41 @@ export function bodyOf(
       return read();
     } catch (error) {
       if (!isProblem(error, 'SourceDamaged') && !isProblem(error, 'TooLarge')) throw error;
-      conversion.remark(`its ${kind} body is left out (${error.message})`);
+      conversion.remark(`its ${kind} is left out (${error.message})`);
       return undefined;
     }
   };
-  const plain = fitted(attempt('plain text', () => properties.text(PLAIN_BODY)));
+  const plain = fitted(attempt('plain text body', () => properties.text(PLAIN_BODY)));
   if (plain !== undefined && properties.number(NATIVE_BODY) === NATIVE_IS_PLAIN)
     return { text: plain, html: undefined };
-  const stored = attempt('HTML', () => storedHtml(properties));
-  const rtf = stored === undefined ? attempt('RTF', () => storedRtf(properties, maxBodyCharacters)) : undefined;
+  const stored = attempt('HTML body', () => storedHtml(properties));
+  const rtf = stored === undefined ? attempt('RTF body', () => storedRtf(properties, maxBodyCharacters)) : undefined;
   const html = fitted(rtf?.source === 'html' ? rtf.content : stored);
   if (html !== undefined) return { text: plain?.trim() ? plain : htmlAsText(html), html };
-  // Where Outlook has left a placeholder beside a picture, the item has it as an attachment too.
-  if (rtf?.hasPictures && !rtf.bytes.includes('\\objattph')) {
-    const pictures = (onPicture && picturesIn(rtf.bytes)) ?? [];
-    for (const picture of pictures) onPicture?.(picture);
-    if (pictures.length === 0) conversion.remark('the pictures inside its RTF body are left out');
+  const room = Math.min(maxBodyCharacters, MAX_RTF_HTML_CHARACTERS, MAX_HTML_PER_RTF_BYTE * (rtf?.bytes.length ?? 0));
+  // A program has changed the plain text, and left the RTF as it was.
+  const isStale = properties.number(RTF_IN_SYNC) === 0 && rtf && !hasAllWords(rtf.content, plain ?? '');
+  const isRich = rtf?.source === 'rtf' && !isStale && conversion.allowsRichText?.(formats ? room : 0) !== false;
+  const rich = isRich && formats ? attempt('formatting', () => richTextOf(item, rtf, room, conversion)) : undefined;
+  // Version 0.5.0 took a placeholder to mean that the item has all pictures as attachments.
+  if (rich === undefined && rtf?.hasPictures && ((isRich && formats) || !rtf.bytes.includes('\\objattph')))
+    passPictures(rtf.bytes, conversion, onPicture);
+  const page = rich ? { html: rich.html, rich } : { html: undefined };
+  // Outlook's own plain text may have the hidden and deleted text too.
+  if (isRich && rtf.hasUnshownText) {
+    const shown = rich?.text ?? readRtf(rtf.bytes, maxBodyCharacters, { omitsDeleted: true }).content;
+    return { text: fitted(shown) ?? '', ...page };
   }
   // Outlook's own plain text is complete in Unicode. In 8 bits it can lack characters that the RTF has.
   const isPlainComplete = plain?.trim() && properties.raw(PLAIN_BODY)?.type === propertyTypes.unicode;
   const converted = isPlainComplete ? undefined : fitted(rtf?.content);
-  return { text: converted?.trim() ? converted : (plain ?? converted), html: undefined };
+  return { text: converted?.trim() ? converted : (plain ?? converted), ...page };
+}
+
+function passPictures(rtf: Buffer, { remark }: Pick<Conversion, 'remark'>, onPicture: BodyOptions['onPicture']): void {
+  const pictures = (onPicture && picturesIn(rtf)) ?? [];
+  for (const picture of pictures) onPicture?.(picture);
+  if (pictures.length === 0) remark('the pictures inside its RTF body are left out');
 }
 
 function storedHtml(properties: Properties): string | undefined {

@@ -26,12 +26,19 @@ export interface Conversion {
   readonly remark: (text: string) => void;
   /** A longer body is cut, with a remark. */
   readonly maxBodyCharacters?: number;
+  /**
+   * Called for each rich text body, with the most HTML that it may become. If it returns false, the body becomes plain
+   * text, byte for byte as in version 0.5.0.
+   */
+  readonly allowsRichText?: (htmlCharacters: number) => boolean;
 }
 
 const MESSAGE_CLASS = 0x001a;
 const SUBJECT = 0x0037;
 const DISPLAY_NAME = 0x3001;
 const SHORT_FILE_NAME = 0x3704;
+const METHOD = 0x3705;
+const OLE_OBJECT = 6;
 const LONG_FILE_NAME = 0x3707;
 
 export function classOf({ properties }: OutlookItem): string {
@@ -47,6 +54,10 @@ export function hasClass(item: OutlookItem, base: string): boolean {
 export function subjectOf(properties: Properties): string {
   const subject = properties.text(SUBJECT) ?? '';
   return subject.startsWith('\u0001') ? subject.slice(2) : subject;
+}
+
+export function isOleObject({ properties }: OutlookAttachment): boolean {
+  return properties.number(METHOD) === OLE_OBJECT;
 }
 
 export function fileNameOf({ properties }: OutlookAttachment): string | undefined {

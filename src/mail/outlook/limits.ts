@@ -6,6 +6,14 @@ export const MAX_RTF_BYTES = 64 * 1_048_576;
 export const MAX_RTF_DEPTH = 1_000;
 export const MAX_RTF_FONTS = 4_096;
 export const MAX_RTF_PICTURES = 500;
+export const MAX_RTF_COLOURS = 4_096;
+/** Deeper tables join the table around them. */
+export const MAX_RTF_TABLE_DEPTH = 16;
+/** The cells of a row whose format is kept. Word allows 63. */
+export const MAX_RTF_COLUMNS = 1_000;
+/** The HTML of a rich text body, in all and for each byte of the RTF. A body that needs more becomes plain text. */
+export const MAX_RTF_HTML_CHARACTERS = 16 * 1_048_576;
+export const MAX_HTML_PER_RTF_BYTE = 64;
 /** The target of a link in a body, and the start of its text that is compared with it. */
 export const MAX_LINK_CHARACTERS = 8_192;
 
@@ -28,6 +36,8 @@ export const tnefLimits = {
   meetingBodyBytes: 262_144,
   /** The characters of each body. Converting it must fit into the heap of the thread that indexes mail. */
   bodyCharacters: 1_048_576,
+  /** The HTML of all rich text bodies. Each counts with the most that it may become. */
+  htmlCharacters: 16 * 1_048_576,
   /** The total size of all properties other than bodies and files, and the size of a single one. */
   otherBytes: 4 * 1_048_576,
   propertyBytes: 262_144,

@@ -54,7 +54,7 @@ function withTnefUnpacked(message: MessageBytes, structure: MessageStructure): {
   if (message.length > MAX_UNPACKED_BYTES || !hasTnefPart(structure.root))
     return { bytes: message, root: structure.root };
   const stored = message.subarray(0, message.length);
-  const { root, addedBytes } = unpackedView(stored, structure);
+  const { root, addedBytes } = unpackedView(stored, structure, () => false);
   return { bytes: Buffer.concat([stored, addedBytes]), root };
 }
 

@@ -124,7 +124,8 @@ function openMessage(bytes: MessageBytes, { root, envelope }: MessageStructure, 
 function unpackedMessage({ bytes, part, wasEncoded, envelope }: OpenPart, room: Room): OpenPart | undefined {
   if (!isTnefPart(part) || room.characters === 0) return undefined;
   room.tnef ??= new TnefBudget();
-  const unpacked = unpackTnef(bytes, part, { envelope, budget: room.tnef });
+  // The HTML of rich text would only repeat its words.
+  const unpacked = unpackTnef(bytes, part, { envelope, budget: room.tnef, wantsHtml: () => false });
   return unpacked && openMessage(unpacked.bytes, unpacked.structure, wasEncoded);
 }
 

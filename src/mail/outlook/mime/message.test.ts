@@ -6,6 +6,7 @@ import { sha256 } from '../../../base/checksum.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { sampled } from '../../../base/testing/sample.ts';
 import { conversionWith, itemOf, type PlainItem } from '../testing/items.ts';
+import { compoundFile } from '../testing/rtf.ts';
 import { mimeMessageOf } from './message.ts';
 import { bitmapIn } from './ole-picture.ts';
 
@@ -161,53 +162,6 @@ test('Outlook item as MIME: a delivery report, and a link to a file: the text sa
   bytesOf({ values: {}, attachments: [{ values: { 14085: 2, 14087: 'a.doc', 14093: 'F:\\a.doc' } }] }, conversion);
   assert.deepEqual(conversion.remarks, ['its attachment a.doc is left out: it is a link to F:\\a.doc']);
 });
-
-test('Outlook item as MIME: pictures inside an RTF body: they are attached, unless the item has them', async () => {
-  const withRtf = (text: string): PlainItem => {
-    const head = Buffer.concat(
-      [Buffer.from(Uint32Array.of(text.length + 12, text.length).buffer), Buffer.from('MELA')],
-      16,
-    );
-    return { values: { 4105: Buffer.concat([head, Buffer.from(text, 'latin1')]) } };
-  };
-  const pictures = String.raw`{\pict\pngblip\bliptag-7{\*\blipuid ${'a'.repeat(32)}}\bin5 PN}G!}{\pict\jpegblip\picw9 4a50 47}`;
-  const { attachments } = await parsed(withRtf(`{\\rtf1 Text${pictures}}`));
-  assert.deepEqual(
-    attachments.map(({ filename, content }) => `${filename} ${Buffer.from(content as ArrayBuffer).toString()}`),
-    ['Picture 1.png PN}G!', 'Picture 2.jpeg JPG'],
-  );
-  assert.deepEqual((await parsed(withRtf(`{\\rtf1 \\objattph ${pictures}}`))).attachments, []);
-  const conversion = conversionWith();
-  bytesOf(withRtf(String.raw`{\rtf1 {\pict\wmetafile8 0100}}`), conversion);
-  assert.deepEqual(conversion.remarks, ['the pictures inside its RTF body are left out']);
-});
-
-/** Its sectors are the allocation table, the directory, the table of the mini stream, and the data. */
-function compoundFile(contents: Buffer): Buffer {
-  const END = 0xff_ff_ff_fe;
-  const chained = (first: number, count: number) =>
-    Array.from({ length: count }, (_, at) => (at + 1 < count ? first + at + 1 : END));
-  const sector = (numbers: number[]) => Buffer.concat([Buffer.from(Uint32Array.from(numbers).buffer)], 512);
-  const [header, directory] = [Buffer.alloc(512), Buffer.alloc(512)];
-  const sectors = Math.ceil(contents.length / 512);
-  header.write('d0cf11e0a1b11ae1', 'hex');
-  for (const [at, value] of [
-    [30, 9],
-    [48, 1],
-    [60, 2],
-    [68, END],
-  ] as const)
-    header.writeUInt32LE(value, at);
-  directory.write('CONTENTS', 128, 'utf16le');
-  for (const [at, value] of [
-    [116, 3],
-    [244, contents.length < 4_096 ? 0 : 3],
-    [248, contents.length],
-  ] as const)
-    directory.writeUInt32LE(value, at);
-  const tables = [sector([END, END, END, ...chained(3, sectors)]), directory, sector(chained(0, 64))];
-  return Buffer.concat([header, ...tables, contents], 512 * (4 + sectors));
-}
 
 test('Outlook item as MIME: a picture in an OLE object: it is attached beside the object', async () => {
   for (const sizeBytes of [100, 4_095, 4_096, 30_001]) {

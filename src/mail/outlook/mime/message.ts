@@ -1,11 +1,11 @@
 /**
  * Converts an Outlook item to a MIME message (MS-OXCMAIL 2.1). An import recognises a message by its bytes, so they
  * must not depend on the time, on the file that has the item, or on its flags. A change here makes a repeated import
- * store earlier messages again.
+ * store earlier messages again, unless it can still build their bytes, as with `Conversion.allowsRichText`.
  */
 import { isProblem } from '../../../base/problem.ts';
 import { writeMimeHeader } from '../../message/header/write-fields.ts';
-import { bodyOf } from '../body.ts';
+import { type Body, bodyOf } from '../body.ts';
 import { calendarObjectOf } from '../calendar/calendar-object.ts';
 import { meetingMailOf } from '../calendar/meeting-mail.ts';
 import { cardOf } from '../contacts/card.ts';
@@ -14,11 +14,13 @@ import {
   classOf,
   fileNameOf,
   hasClass,
+  isOleObject,
   type OutlookAttachment,
   type OutlookItem,
   subjectOf,
 } from '../item.ts';
 import { personKeys, personOf } from '../people.ts';
+import type { RichPicture } from '../rich-text.ts';
 import { binaryEntity, type Entity, messageEntity, multipart, textEntity } from './entity.ts';
 import { cut, headerOf } from './header.ts';
 import { mimeLimits } from './limits.ts';
@@ -33,7 +35,7 @@ const tags = {
   mediaType: 0x370e,
   contentId: 0x3712,
 };
-const methods = { file: 1, oleObject: 6 };
+const methods = { file: 1 };
 /** A changed date of a series, which the calendar part describes. */
 const EXCEPTION_CLASS = 'IPM.OLE.CLASS.{00061055-0000-0000-C000-000000000046}';
 const CRLF = Buffer.from('\r\n');
@@ -45,17 +47,32 @@ interface Context extends Conversion {
 interface Attached extends Entity {
   /** The HTML body shows it. */
   readonly isInline?: boolean;
+  /** It only repeats a picture of the body, and is not written. */
+  readonly isRepeated?: boolean;
+}
+
+interface Content extends Entity {
+  /**
+   * A number for each leaf, in order, if they are not simply numbered from 1. The parts that rich text adds come last,
+   * so all others have the same number as beside plain text.
+   */
+  readonly partNumbers?: readonly number[];
 }
 
 /** An attachment that cannot be read is left out, with a remark. Problem('SourceDamaged' | 'TooLarge') */
 export function mimeMessageOf(item: OutlookItem, conversion: Conversion): Buffer {
-  return messageAt(item, { ...conversion, depth: 0 });
+  return numberedMessageOf(item, conversion).bytes;
 }
 
-function messageAt(item: OutlookItem, context: Context): Buffer {
-  const { chunks } = securedContentOf(item) ?? contentOf(item, context);
+/** `body` takes the place of the item's own. */
+export function numberedMessageOf(item: OutlookItem, conversion: Conversion, body?: Body) {
+  return messageAt(item, { ...conversion, depth: 0 }, body);
+}
+
+function messageAt(item: OutlookItem, context: Context, body?: Body) {
+  const { chunks, partNumbers }: Content = securedContentOf(item) ?? contentOf(item, context, body);
   const ending = chunks.at(-1)?.at(-1) === 0x0a || chunks.at(-1)?.length === 0 ? [] : [CRLF];
-  return Buffer.concat([Buffer.from(headerOf(item, context)), ...chunks, ...ending]);
+  return { bytes: Buffer.concat([Buffer.from(headerOf(item, context)), ...chunks, ...ending]), partNumbers };
 }
 
 /** Outlook keeps signed and encrypted content unchanged, as the only attachment (MS-OXOSMIME 2.1). */
@@ -74,25 +91,34 @@ function securedContentOf(item: OutlookItem): Entity | undefined {
   return binaryEntity(contentType + disposition('attachment', 'smime.p7m'), content);
 }
 
-function contentOf(item: OutlookItem, context: Context): Entity {
-  const pictures: Entity[] = [];
-  const { text = reportText(item, context), html } = bodyOf(item, context, ({ format, content }) => {
-    pictures.push(filePart(content, `image/${format}`, `Picture ${pictures.length + 1}.${format}`));
-  });
-  const shownIds = new Set(html?.match(/(?<=cid:)[^\s"'<>)]+/gi)?.map((id) => id.toLowerCase().replaceAll('%40', '@')));
+function contentOf(item: OutlookItem, context: Context, given?: Body): Content {
+  const pictures: Attached[] = [];
+  const onPicture = ({ format, content, contentId }: RichPicture): void => {
+    pictures.push(filePart(content, `image/${format}`, `Picture ${pictures.length + 1}.${format}`, contentId));
+  };
+  const { text = reportText(item, context), html, rich } = given ?? bodyOf(item, context, { formats: true, onPicture });
+  for (const picture of rich?.pictures ?? []) onPicture(picture);
+  // In HTML from rich text, any other "cid:" is only text.
+  const ids = rich ? [] : html?.match(/(?<=cid:)[^\s"'<>)]+/gi);
+  const shownIds = new Set(ids?.map((id) => id.toLowerCase().replaceAll('%40', '@')));
   const attached = item
     .attachments()
     .flatMap((attachment, index) =>
-      orRemark(context, `its attachment ${index + 1}`, () => attachmentParts(attachment, shownIds, context)),
+      orRemark(context, `its attachment ${index + 1}`, () =>
+        attachmentParts(attachment, shownIds, rich?.placed.get(index), context),
+      ),
     );
-  const inline = attached.filter(({ isInline }) => isInline);
-  const files = attached.filter(({ isInline }) => !isInline);
-  const alternatives = [
-    textEntity('text/plain', text),
-    ...(html === undefined ? [] : [multipart('related', [textEntity('text/html', html), ...inline])]),
-    ...orRemark(context, 'its meeting', () => meetingPart(item, context)),
-  ];
-  return multipart('mixed', [multipart('alternative', alternatives), ...pictures, ...files]);
+  const written = [...pictures, ...attached].filter(({ isRepeated }) => !isRepeated);
+  const files = written.filter(({ isInline }) => !isInline);
+  const plain = textEntity('text/plain', text);
+  const page = html === undefined ? [] : [textEntity('text/html', html)];
+  const related = [...page, ...written.filter(({ isInline }) => isInline)];
+  const meeting = orRemark(context, 'its meeting', () => meetingPart(item, context));
+  const alternatives = [plain, ...(html === undefined ? [] : [multipart('related', related)]), ...meeting];
+  const content = multipart('mixed', [multipart('alternative', alternatives), ...files]);
+  if (rich === undefined) return content;
+  const numbers = new Map([plain, ...meeting, ...attached, ...page, ...pictures].map((part, at) => [part, at + 1]));
+  return { ...content, partNumbers: [plain, ...related, ...meeting, ...files].map((part) => numbers.get(part) ?? 0) };
 }
 
 function orRemark<T>(context: Conversion, what: string, convert: () => T[]): T[] {
@@ -122,7 +148,13 @@ function meetingPart(item: OutlookItem, conversion: Conversion): Entity[] {
   return meeting ? [textEntity('text/calendar', meeting.text, [{ name: 'method', value: meeting.method }])] : [];
 }
 
-function attachmentParts(attachment: OutlookAttachment, shownIds: ReadonlySet<string>, context: Context): Attached[] {
+/** `placed` is the attachment's picture, if rich text shows it. */
+function attachmentParts(
+  attachment: OutlookAttachment,
+  shownIds: ReadonlySet<string>,
+  placed: RichPicture | undefined,
+  context: Context,
+): Attached[] {
   const { properties } = attachment;
   const name = cut(fileNameOf(attachment) ?? '', mimeLimits.nameCharacters).replace(/\p{Cc}/gu, ' ');
   const inner = attachment.item();
@@ -134,7 +166,13 @@ function attachmentParts(attachment: OutlookAttachment, shownIds: ReadonlySet<st
     context.remark(`its attachment ${name} is left out: ${target ? `it is a link to ${target}` : 'it has no content'}`);
     return [];
   }
-  const bitmap = method === methods.oleObject ? bitmapIn(content) : undefined;
+  const isObject = isOleObject(attachment);
+  if (placed !== undefined) {
+    const fileName = isObject || name === '' ? `${name || 'Picture'}.${placed.format}` : name;
+    const part = filePart(placed.content, `image/${placed.format}`, fileName, placed.contentId);
+    return isObject ? [part, { chunks: [], unencoded: [], isRepeated: true }] : [part];
+  }
+  const bitmap = isObject ? bitmapIn(content) : undefined;
   const id = /^<?([!-;=?-~]{1,900})>?$/.exec(properties.text(tags.contentId) ?? '')?.[1];
   const shownId = id !== undefined && shownIds.has(id.toLowerCase()) ? id : undefined;
   return [
@@ -170,7 +208,7 @@ function itemParts(item: OutlookItem, context: Context): Entity[] {
     return file('text/vcard', cardOf(item, context), 'vcf');
   if (hasClass(item, 'IPM.Appointment') || hasClass(item, 'IPM.Task'))
     return file('text/calendar', calendarObjectOf(item, { ...context, owner: '' }), 'ics');
-  const message = messageAt(item, { ...context, depth: context.depth + 1 });
+  const message = messageAt(item, { ...context, depth: context.depth + 1 }).bytes;
   return [messageEntity(disposition('attachment', `${title}.eml`), message)];
 }
 

@@ -8,6 +8,7 @@ export interface RtfListener {
   control(name: string, parameter: number | undefined): void;
   /** One byte of text, written as itself or escaped. */
   byte(value: number): void;
+  binary(data: Buffer): void;
 }
 
 const [LF, CR, SPACE, QUOTE, MINUS, BACKSLASH, OPEN, CLOSE] = [0x0a, 0x0d, 0x20, 0x27, 0x2d, 0x5c, 0x7b, 0x7d];
@@ -34,7 +35,11 @@ function readWord(rtf: Buffer, start: number, listener: RtfListener): number {
   let parameter: number | undefined;
   while (isDigit(rtf[at])) parameter = Math.min((parameter ?? 0) * 10 + (rtf[at++] as number) - 0x30, MAX_PARAMETER);
   if (rtf[at] === SPACE) at++;
-  if (name === 'bin') return isNegative ? at : at + (parameter ?? 0);
+  if (name === 'bin') {
+    const end = isNegative ? at : at + (parameter ?? 0);
+    listener.binary(rtf.subarray(at, end));
+    return end;
+  }
   listener.control(name, isNegative ? -(parameter ?? 0) : parameter);
   return at;
 }
@@ -61,7 +66,7 @@ function isDigit(byte = 0): boolean {
 }
 
 /** -1 for any other character. */
-function hexValue(byte = 0): number {
+export function hexValue(byte = 0): number {
   if (isDigit(byte)) return byte - 0x30;
   return (byte | 0x20) >= 0x61 && (byte | 0x20) <= 0x66 ? (byte | 0x20) - 0x57 : -1;
 }

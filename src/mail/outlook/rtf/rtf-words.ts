@@ -1,5 +1,19 @@
 /** The meaning of the RTF control words and fonts that affect a body's text. */
 
+export interface Font {
+  /** In lower case. */
+  name: string;
+  codePage: number | undefined;
+  /** The generic family of CSS. */
+  family?: string | undefined;
+}
+
+export const FONT_FAMILIES: ReadonlyMap<string, string> = new Map([
+  ['froman', 'serif'],
+  ['fswiss', 'sans-serif'],
+  ['fmodern', 'monospace'],
+]);
+
 /** Groups that hold no body text, and are not marked as optional by `\*`. */
 export const SKIPPED_GROUPS: ReadonlySet<string> = new Set(
   (

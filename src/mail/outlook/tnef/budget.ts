@@ -1,7 +1,8 @@
 /** The budget for reading one message's winmail.dat parts. They share it, so many parts cost no more than one. */
 import { tnefLimits } from '../limits.ts';
 
-type Resource = 'bytes' | 'streams' | 'attachments' | 'values' | 'bodyBytes' | 'otherBytes' | 'meetings';
+type Resource =
+  'bytes' | 'streams' | 'attachments' | 'values' | 'bodyBytes' | 'htmlCharacters' | 'otherBytes' | 'meetings';
 
 export class TnefBudget {
   readonly #left: Record<Resource, number>;

@@ -5,33 +5,22 @@
 
 import type { Body } from '../body.ts';
 import { htmlAsText } from '../html-as-text.ts';
-
-/** What Outlook writes in place of pictures and files, and the targets of links. */
-const PLACEHOLDERS = /\[cid:[^[\]]*\]|<<[^<>]*>>|<[a-z]+:[^<>\s]*>/gi;
-const WORD = /[\p{L}\p{N}]+/gu;
-
-function wordsOf(text: string): IteratorObject<string> {
-  return text
-    .replace(PLACEHOLDERS, ' ')
-    .toLowerCase()
-    .matchAll(WORD)
-    .map(([word]) => word);
-}
-
-/** Whether `text` has every word of `other`. The two conversions differ in spacing and punctuation. */
-export function hasAllWords(text: string, other: string): boolean {
-  const known = new Set(wordsOf(text));
-  return wordsOf(other).every((word) => known.has(word));
-}
+import { hasAllWords, wordsOf } from '../words.ts';
 
 /** Adds the paragraphs of the cover that the body lacks. */
-export function withCover({ text = '', html }: Body, cover: string): Body {
+export function withCover(body: Body, cover: string): Body {
+  const { text = '', html, rich } = body;
   const [before, after] = lackedBy(text, cover);
-  return { text: [...before, text, ...after].join('\n\n'), html: html && htmlWithCover(html, cover) };
+  return {
+    ...body,
+    text: [...before, text, ...after].join('\n\n'),
+    html: html && htmlWithCover(html, cover, rich?.text),
+  };
 }
 
-function htmlWithCover(html: string, cover: string): string {
-  const [before, after] = lackedBy(htmlAsText(html), cover);
+/** `richText` has the numbers of list items, which are no text in HTML. */
+function htmlWithCover(html: string, cover: string, richText = ''): string {
+  const [before, after] = lackedBy(`${htmlAsText(html)}\n${richText}`, cover);
   const [start, end] = [before.map(asHtml).join(''), after.map(asHtml).join('')];
   // An unclosed comment or script would swallow what follows it.
   const isEndShown = end === '' || hasAllWords(htmlAsText(html + end), after.join(' '));

@@ -11,7 +11,7 @@ import { type Body, bodyOf } from '../body.ts';
 import { isChangedDate } from '../calendar/files.ts';
 import { type Conversion, classOf, hasClass, type OutlookAttachment, type OutlookItem } from '../item.ts';
 import { tnefLimits } from '../limits.ts';
-import { mimeMessageOf } from '../mime/message.ts';
+import { numberedMessageOf } from '../mime/message.ts';
 import { Properties } from '../properties.ts';
 import type { TnefBudget } from './budget.ts';
 import { readTnef } from './read-tnef.ts';
@@ -29,12 +29,16 @@ export interface Unpacked {
   readonly structure: MessageStructure;
   /** False if winmail.dat has more than `bytes` shows. */
   readonly isComplete: boolean;
+  /** The numbers in the leaves' ids, if they do not simply count from 1. */
+  readonly partNumbers: readonly number[] | undefined;
 }
 
 export interface UnpackOptions {
   /** The envelope of the message that has the part. */
   readonly envelope: Envelope;
   readonly budget: TnefBudget;
+  /** Called for each rich text body. If it returns false, the body becomes plain text. */
+  readonly wantsHtml: () => boolean;
   /** Not called for signed or encrypted content. */
   readonly editBody?: (body: Body) => Body;
 }
@@ -44,7 +48,7 @@ const OBJECT_CLASSES = ['IPM.Appointment', 'IPM.Task', 'IPM.Contact', 'IPM.DistL
 
 /** Undefined if the part is not a TNEF stream, or cannot be converted. */
 export function unpackTnef(message: MessageBytes, part: Part, options: UnpackOptions): Unpacked | undefined {
-  const { envelope, budget, editBody = (body: Body) => body } = options;
+  const { envelope, budget, wantsHtml, editBody = (body: Body) => body } = options;
   if (!budget.hasRoomFor(part.sizeBytes)) return undefined;
   const stream = decodeTransferEncoding(message.subarray(part.bodyStart, part.bodyEnd), part.encoding);
   const tnef = runToEnd(readTnef(stream, budget));
@@ -56,18 +60,25 @@ export function unpackTnef(message: MessageBytes, part: Part, options: UnpackOpt
     remark: () => {
       isComplete = false;
     },
+    allowsRichText: (htmlCharacters) => {
+      if (!wantsHtml()) return false;
+      const isAffordable = budget.spend('htmlCharacters', htmlCharacters);
+      isComplete &&= isAffordable;
+      return isAffordable;
+    },
   };
   let item = isMeetingMail(tnef.item) && budget.spend('meetings') ? withEnvelope(tnef.item, envelope) : tnef.item;
-  if (!/\.SMIME/i.test(classOf(item))) item = withBody(item, editBody(bodyOf(item, conversion)));
+  const body = /\.SMIME/i.test(classOf(item)) ? undefined : editBody(bodyOf(item, conversion, { formats: true }));
+  if (body !== undefined) item = withBody(item, body);
   const isObject = OBJECT_CLASSES.some((each) => hasClass(item, each)) && budget.spend('meetings');
   if (isObject) item = withItselfAttached(withSubject(item, envelope));
   try {
-    const bytes = mimeMessageOf(item, conversion);
+    const { bytes, partNumbers } = numberedMessageOf(item, conversion, body?.rich && body);
     const structure = parseMessage(bytes);
     // A task request or an unreadable meeting has more than its text and files.
     const isMail = hasClass(item, 'IPM.Note') || hasClass(item, 'REPORT');
     const isShown = isMail || isObject || findCalendarPart(structure) !== undefined;
-    return { bytes, structure, isComplete: isComplete && isShown };
+    return { bytes, structure, partNumbers, isComplete: isComplete && isShown };
   } catch (error) {
     if (isProblem(error, 'SourceDamaged') || isProblem(error, 'TooLarge')) return undefined;
     throw error;

@@ -8,17 +8,17 @@ import { type Part, parseMessage } from '../../message/mime.ts';
 import { keys } from '../calendar/keys.ts';
 import { named, propertySets, propertyTypes } from '../properties.ts';
 import type { PlainItem } from '../testing/items.ts';
-import { compressedRtf } from '../testing/rtf.ts';
+import { compoundFile, compressedRtf, PNG } from '../testing/rtf.ts';
 import { fileOf, meetingOf, tnefOf, tnefPart, withCoverText } from '../testing/tnef.ts';
 import { unpackedView } from './unpacked-view.ts';
 
 const [CLASS, PLAIN, RTF, HTML] = [0x001a, 0x1000, 0x1009, 0x1013];
 
-function view(content: string) {
+function view(content: string, wantsHtml?: () => boolean) {
   const message = Buffer.from(
     `From: Mara <mara@b.test>\r\nTo: jo@a.test\r\nCc: al@a.test\r\nSubject: Plan\r\n${content}`,
   );
-  const { root, partIds, addedBytes } = unpackedView(message, parseMessage(message));
+  const { root, partIds, addedBytes } = unpackedView(message, parseMessage(message), wantsHtml);
   const bytes = Buffer.concat([message, addedBytes]);
   const textOf = (part: Part) =>
     String(decodeTransferEncoding(bytes.subarray(part.bodyStart, part.bodyEnd), part.encoding))
@@ -36,7 +36,13 @@ test('winmail.dat: a text beside it: is shown once, and nothing that only it say
   const page = '<p>See <a href="https://a.test">the plan</a>';
   const cases: [cover: string, values: PlainItem['values'], text: string, html?: string][] = [
     ['Only here', {}, 'Only here'],
-    ['', { [RTF]: compressedRtf('{\\rtf1 Only inside}') }, 'Only inside'],
+    ['', { [RTF]: compressedRtf('{\\rtf1\\fromtext Only inside}') }, 'Only inside'],
+    [
+      'Caution\n\n7.\tPay',
+      { [RTF]: compressedRtf('{\\rtf1{\\pntext 7.\\tab}\\b Pay}') },
+      'Caution\n\n7.\tPay',
+      '<p>Caution</p>\n<div style="white-space:pre-wrap"><ol style="margin:0"><li value="7"><b>Pay</b></li></ol></div>',
+    ],
     ['Caution\n\nSee the plan', { [PLAIN]: 'See the plan' }, 'Caution\n\nSee the plan'],
     ['See the plan<https://a.test/> [cid:logo@1]', { [PLAIN]: 'See the plan', [HTML]: page }, 'See the plan', page],
     [
@@ -49,6 +55,30 @@ test('winmail.dat: a text beside it: is shown once, and nothing that only it say
   ];
   for (const [cover, values, text, html = text] of cases)
     assert.deepEqual(covered(cover, { values }), { text: [text], html: [html], files: [], contents: [] }, cover);
+});
+
+test('winmail.dat: rich text beside a text with an invitation: is shown once, and the invitation stays', () => {
+  const invitation = 'Content-Type: text/calendar; method=REQUEST\r\n\r\nBEGIN:VCALENDAR';
+  const cover = withCoverText('Come', invitation, 'inner').replace('mixed', 'alternative');
+  const tnef = tnefPart(tnefOf({ values: { [RTF]: compressedRtf('{\\rtf1\\b Come}') } }));
+  const { text, html, files } = view(withCoverText('', tnef).replace(/Content-Type: text\/plain.*\r\n\r\n/, cover));
+  assert.deepEqual([text, html.length, files], [['Come'], 1, ['2 calendar']]);
+  assert.match(html.join(), /<b>Come/);
+});
+
+test('winmail.dat: rich text: the parts that it adds get new ids, and the files keep theirs', () => {
+  const rtf = compressedRtf(String.raw`{\rtf1 Text\objattph {\pict\pngblip ${PNG}}}`);
+  const object = { values: { 14085: 6, 12289: 'Chart', 14091: 4 }, content: compoundFile(Buffer.from('BMchart')) };
+  const attachments = [fileOf('a.txt', 'a', { 14091: -1 }), object, fileOf('b.txt', 'b', { 14091: -1 })];
+  const part = tnefPart(tnefOf({ values: { [RTF]: rtf }, attachments }));
+  assert.deepEqual(view(part, () => false).files, ['1_2 a.txt', '1_3 Chart.bmp', '1_4 Chart', '1_5 b.txt']);
+  assert.deepEqual(view(part).files, ['1_7 Picture 1.png', '1_3 Chart.bmp', '1_2 a.txt', '1_5 b.txt']);
+});
+
+test('winmail.dat: more rich text than one message may have: the rest is plain, and winmail.dat stays listed', () => {
+  const item = { values: { [RTF]: compressedRtf(`{\\rtf1\\b a{\\*\\x ${'x'.repeat(20_000)}}}`) } };
+  const { files, contents } = view(tnefPart(tnefOf({ values: {}, attachments: Array(20).fill({ item }) })));
+  assert.deepEqual([contents.filter((each) => each.includes('<b>')).length, files.at(-1)], [16, '1 winmail.dat']);
 });
 
 test('winmail.dat: by its type or its name, also as the whole body or inside another: its files are listed', () => {

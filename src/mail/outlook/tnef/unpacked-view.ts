@@ -12,8 +12,9 @@ import type { MessageStructure, Part } from '../../message/mime.ts';
 import type { Body } from '../body.ts';
 import { htmlAsText } from '../html-as-text.ts';
 import { tnefLimits } from '../limits.ts';
+import { hasAllWords } from '../words.ts';
 import { TnefBudget } from './budget.ts';
-import { hasAllWords, withCover } from './cover-text.ts';
+import { withCover } from './cover-text.ts';
 import { isTnefPart } from './tnef-part.ts';
 import { unpackTnef } from './unpack.ts';
 
@@ -22,15 +23,16 @@ export interface UnpackedView {
   readonly root: Part;
   /**
    * The ids of the leaves, in order. A stored part keeps its number, and one from a winmail.dat has that part's id, an
-   * underscore, and its own number.
+   * underscore, and its own number. Clients keep these ids, so a part's number must never change.
    */
   readonly partIds: readonly string[];
   /** These bytes have their own memory, so that they can be transferred to another thread. */
   readonly addedBytes: Uint8Array<ArrayBuffer>;
 }
 
-export function unpackedView(message: MessageBytes, structure: MessageStructure): UnpackedView {
-  const builder = new ViewBuilder(message.length, findCalendarPart(structure) !== undefined);
+/** `wantsHtml` is called for each rich text body. If it returns false, the body becomes plain text. */
+export function unpackedView(message: MessageBytes, structure: MessageStructure, wantsHtml = () => true): UnpackedView {
+  const builder = new ViewBuilder(message.length, findCalendarPart(structure) !== undefined, wantsHtml);
   const root = builder.expand({ bytes: message, structure, offset: 0, idPrefix: '', depth: 0 });
   const partIds = leavesOf(root).map((part) => builder.ids.get(part) ?? '');
   const addedBytes = new Uint8Array(builder.sizeBytes - message.length);
@@ -45,6 +47,7 @@ interface Source {
   /** Where its bytes are in the view. */
   readonly offset: number;
   readonly idPrefix: string;
+  readonly partNumbers?: readonly number[] | undefined;
   readonly depth: number;
 }
 
@@ -52,7 +55,7 @@ interface Source {
 interface Cover {
   readonly text: string;
   readonly hasHtml: boolean;
-  /** It is one part of plain text. */
+  /** Its only text is one part of plain text. */
   readonly isPlain: boolean;
 }
 
@@ -61,9 +64,11 @@ class ViewBuilder {
   readonly ids = new Map<Part, string>();
   readonly #budget = new TnefBudget();
   readonly #hasInvitation: boolean;
+  readonly #wantsHtml: () => boolean;
   sizeBytes: number;
 
-  constructor(sizeBytes: number, hasInvitation: boolean) {
+  constructor(sizeBytes: number, hasInvitation: boolean, wantsHtml: () => boolean) {
+    this.#wantsHtml = wantsHtml;
     this.sizeBytes = sizeBytes;
     this.#hasInvitation = hasInvitation;
   }
@@ -71,7 +76,7 @@ class ViewBuilder {
   /** Returns the source's root as a multipart, without the `hidden` leaves. */
   expand(source: Source, hidden: ReadonlySet<Part> = new Set()): Part {
     const { root } = source.structure;
-    const numbers = new Map(leavesOf(root).map((leaf, index) => [leaf, index + 1]));
+    const numbers = new Map(leavesOf(root).map((leaf, index) => [leaf, source.partNumbers?.[index] ?? index + 1]));
     const visit = (part: Part, siblings: Part[], cover?: Part): void => {
       if (part.type === 'multipart') {
         const children: Part[] = [];
@@ -102,10 +107,10 @@ class ViewBuilder {
       shown = choose(cover, body);
       return cover && shown === 'body' ? withCover(body, cover.text) : body;
     };
-    const { envelope } = source.structure;
-    const unpacked = unpackTnef(source.bytes, tnef.part, { envelope, budget: this.#budget, editBody });
+    const options = { envelope: source.structure.envelope, budget: this.#budget, wantsHtml: this.#wantsHtml, editBody };
+    const unpacked = unpackTnef(source.bytes, tnef.part, options);
     if (unpacked === undefined) return false;
-    const { bytes, structure } = unpacked;
+    const { bytes, structure, partNumbers } = unpacked;
     const hidden = new Set(shown === 'cover' ? textsOf(structure.root) : []);
     // The calendar gets the invitation of the message itself, so the reader must not be offered another one.
     const invitation = this.#hasInvitation ? findCalendarPart(structure) : undefined;
@@ -113,8 +118,9 @@ class ViewBuilder {
     const offset = this.sizeBytes;
     this.sizeBytes += bytes.length;
     this.added.push({ bytes, offset });
-    const inner = this.expand({ bytes, structure, offset, idPrefix: `${tnef.id}_`, depth: source.depth + 1 }, hidden);
-    if (shown === 'body') siblings.pop();
+    const idPrefix = `${tnef.id}_`;
+    const inner = this.expand({ bytes, structure, offset, idPrefix, partNumbers, depth: source.depth + 1 }, hidden);
+    if (shown === 'body') siblings.push(...withoutTexts(siblings.pop()));
     if (inner.children.length > 0) siblings.push(inner);
     // A message must keep one part.
     return unpacked.isComplete && siblings.length > 0;
@@ -139,13 +145,20 @@ function coverIn(bytes: MessageBytes, root: Part): Cover | undefined {
   return {
     text: first.subtype === 'html' ? htmlAsText(text) : text,
     hasHtml: texts.some(({ subtype }) => subtype === 'html'),
-    isPlain: first === root && first.subtype === 'plain',
+    isPlain: first.subtype === 'plain' && texts.every((each) => each === first),
   };
 }
 
 function textsOf(root: Part): Part[] {
   const { textBody, htmlBody } = bodyPartsOf(root);
   return [...textBody, ...htmlBody].filter(({ type }) => type === 'text');
+}
+
+/** What else a cover has, such as an invitation. */
+function withoutTexts(cover: Part | undefined): Part[] {
+  if (cover?.type !== 'multipart') return [];
+  const texts = new Set(textsOf(cover));
+  return leavesOf(cover).filter((leaf) => !texts.has(leaf));
 }
 
 /** Has the header of `place`, but none of its content fields. */

@@ -202,9 +202,14 @@ function buildMessage(
   const internalDateMs = Math.floor((arrivalMsOf(item.properties) ?? 0) / 1_000) * 1_000;
   const versionOf = (each: Buffer) => ({ folderName, internalDateMs, sizeBytes: each.length, crc32: crc32(each) });
   const current = versionOf(bytes);
-  const rebuilt = (lookup: typeof addressOf) =>
-    versionOf(mimeMessageOf(pst.item(id), { addressOf: lookup, remark: () => undefined }));
-  const others = earlier().map(rebuilt);
-  const former = mayBeHeldOtherwise(current) ? withFormerDecoding(() => [addressOf, ...earlier()].map(rebuilt)) : [];
+  const rebuilt = (lookup: typeof addressOf, isRich: boolean) =>
+    versionOf(
+      mimeMessageOf(pst.item(id), { addressOf: lookup, allowsRichText: () => isRich, remark: () => undefined }),
+    );
+  const others = earlier().map((lookup) => rebuilt(lookup, true));
+  // Version 0.5.0 decoded some text wrongly, and stored rich text as plain text.
+  const former = mayBeHeldOtherwise(current)
+    ? withFormerDecoding(() => [addressOf, ...earlier()].map((lookup) => rebuilt(lookup, false)))
+    : [];
   return { ...current, ...marksOf(item), bytes, remarks, versions: [current, ...others, ...former] };
 }
