@@ -28,6 +28,7 @@ import * as policyCommands from './policy/commands.ts';
 import * as publishingCommands from './publishing/commands.ts';
 import * as quarantineCommands from './quarantine/commands.ts';
 import * as peopleCommands from './recipients/commands.ts';
+import { getMonthlyReport } from './report/get-monthly-report.ts';
 import * as ruleCommands from './rules/commands.ts';
 import { getMessageTrackingLog } from './search/commands/get-message-tracking-log.ts';
 import { searchMailbox } from './search/commands/search-mailbox.ts';
@@ -96,6 +97,7 @@ export const registry: Catalog = new Registry([
   ...Object.values(balancingCommands),
   ...Object.values(securityCommands),
   ...Object.values(alertCommands),
+  getMonthlyReport,
   getCommand,
   getHelp,
   getMessageTrackingLog,

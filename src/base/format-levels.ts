@@ -54,6 +54,9 @@ export const neededLevel = {
   // [deleted items](docs/guide/mailboxes.md#recover-deleted-messages). Below: such mail is restored to the inbox, and a
   // copy of the last release refuses the search.
   trashOrigins: 10,
+  // The records of the [monthly report](docs/operations/monthly-report.md), and their exchange between hosts. Below:
+  // no report is sent, and `Get-MonthlyReport` is refused.
+  monthlyReport: 10,
   // The restore of one folder from a backup. Below: `Restore-Mailbox -Folder` is refused.
   folderRestore: 10,
   // Phones, titles and photos in the [global address list](docs/guide/staff-directory.md). Below: `Set-User` and

@@ -12,9 +12,11 @@ import { hostFiles } from '../platform/config/cluster-files.ts';
 import { cachedUntilChanged } from '../platform/config/file-cache.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import type { HostLinks } from '../processes/common/host-links.ts';
+import type { RoleRequests } from '../processes/common/lifeline.ts';
 import { cachedAdministrators, localCustomers, readPostmaster } from '../processes/common/local-settings.ts';
+import { sendReport } from '../service/monitoring/alert-channels.ts';
 import { HistoryRecorder } from '../service/monitoring/history-recorder.ts';
-import { startAlerts } from '../service/monitoring/host-alerts.ts';
+import { channelOptions, startAlerts } from '../service/monitoring/host-alerts.ts';
 import { InboxAlerts } from '../service/monitoring/inbox-alerts.ts';
 import { responseTimeoutMs } from '../tools/shell/admin-client.ts';
 import type { Administration } from '../web/server/admin-api.ts';
@@ -47,7 +49,9 @@ export function startConsole(parts: RoleParts, dataFolder: string, links: HostLi
     }),
     tokenSha256: watchTokenDigest(dataFolder),
   };
-  return { administration, alerts, stop: () => Promise.all([alerts.stop(), history.stop()]) };
+  const channels = channelOptions({ ...parts, dataFolder, inboxes, clock: machineClock });
+  const mailReport: RoleRequests['mailReport'] = (to, report) => sendReport(channels(), to, report).then(() => true);
+  return { administration, alerts, mailReport, stop: () => Promise.all([alerts.stop(), history.stop()]) };
 }
 
 function inboxesOf({ config, groups }: RoleParts, dataFolder: string): InboxAlerts {

@@ -81,7 +81,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
       ...first?.alerts.report(),
       portFaults: [...switched.flatMap(({ faults }) => faults), ...api.faults(), ...parts.descriptors.faults],
     }),
-    ...(first && { testAlert: () => first.alerts.test() }),
+    ...(first && { testAlert: () => first.alerts.test(), mailReport: first.mailReport }),
     read: parts.read,
     lastLogins: (addresses) => parts.lastLogins.of(addresses),
     recentLogins: (account) => parts.lastLogins.recent(account),

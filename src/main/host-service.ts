@@ -215,7 +215,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       if (isMailboxHost) await cluster.stop(() => copies.stop());
       await addresses.stop();
       await Promise.all([frontEnds.stop(), jobs.stop(), keeper.stop(), alarm.stop()]);
-      await copies.stop();
+      await Promise.all([copies.stop(), tasks.report.stop()]);
       stopListening();
       networks.stop();
       votes.close();

@@ -35,6 +35,7 @@ import { localCustomers, localSettings, readPostmaster } from '../processes/comm
 import { HubQueues, type QueueLog } from '../processes/hub/hub-queues.ts';
 import { IdleLogDevice } from '../processes/hub/idle-log-device.ts';
 import { QueueScrub } from '../processes/hub/queue-scrub.ts';
+import { MailCounter } from '../service/report/mail-counter.ts';
 import { watchDerivedKey } from '../service/security/heartbeat-key.ts';
 import { gateBy } from '../service/security/host-callers.ts';
 import { TrackingWriter } from '../service/tracking/tracking-writer.ts';
@@ -102,11 +103,12 @@ export async function runHub(dataFolder: string): Promise<void> {
     onAnswered: (verdict, elapsedMs) => traffic.answered(verdict, elapsedMs),
     onFatal: (error) => endWithFailedLog(error, logger),
   });
+  const counter = counterOf(dataFolder, parts, judges.spamFilter);
   serve(parts, hub, queues, {
     report: () => ({ ...parts.report(), spamFilter: judges.spamFilter.report(), portFaults: parts.descriptors.faults }),
     stop: async () => {
       outgoing.close();
-      await Promise.all([worker.close(), tracking.flush()]);
+      await Promise.all([worker.close(), tracking.flush(), counter.stop()]);
     },
   });
 }
@@ -151,6 +153,14 @@ function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleHand
     openSessions: (guid) => parts.sessions.of(guid),
     probe: (recentMs) => queues.probe(recentMs),
   });
+}
+
+function counterOf(dataFolder: string, { config, traffic, logger }: RoleParts, filter: RspamdFilter): MailCounter {
+  const read = () => {
+    const spam = filter.report();
+    return { ...traffic.volume, ...(spam && { ...spam.messages, viruses: spam.viruses }) };
+  };
+  return new MailCounter({ host: config.host, dataFolder, read, clock: machineClock, logger });
 }
 
 function policySourceOf(dataFolder: string): PolicySource {

@@ -1,4 +1,6 @@
 /** The background tasks of a host's service. Most of them react to changes in the register. */
+
+import { exchangeRecords } from '../admin/report/records.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { accessOf } from '../platform/archive/archive-access.ts';
 import { openForSending } from '../platform/archive/open-archive.ts';
@@ -18,7 +20,10 @@ import { OrganisationSync } from './organisation/organisation-sync.ts';
 import { referenceMigrator } from './organisation/reference-migrator.ts';
 import { CopyMaker } from './placement/copy-maker.ts';
 import { nodeArrival } from './placement/node-arrival.ts';
-import { otherCommandHosts } from './security/host-callers.ts';
+import { RecordKeeper } from './report/record-keeper.ts';
+import { type ReportTasksOptions, reportTasks } from './report/report-tasks.ts';
+import { otherCommandHosts, takesCommands } from './security/host-callers.ts';
+import type { HostFrontEnds } from './supervision/host-front-ends.ts';
 import { upgradeFinisher } from './upgrade/upgrade-finisher.ts';
 
 type Options = Pick<
@@ -29,6 +34,7 @@ type Options = Pick<
   readonly mailboxMoves: MailboxMoves;
   readonly hostList: HostList;
   readonly onKeysChanged: () => void;
+  readonly frontEnds: Pick<HostFrontEnds, 'mailReport'>;
 };
 
 export type BackgroundTasks = ReturnType<typeof openBackgroundTasks>;
@@ -54,6 +60,13 @@ export function openBackgroundTasks(options: Options) {
     others: () => otherCommandHosts(config),
     ask: (host, method, request) => links.ask(host, method, request),
   });
+  const report = new RecordKeeper({
+    ...common,
+    others: () => otherCommandHosts(config),
+    ask: (host, request) => links.ask(host, exchangeRecords, request),
+  });
+  const send: ReportTasksOptions['send'] = (to, text) => options.frontEnds.mailReport(to, text);
+  const reportWork = takesCommands(config) ? reportTasks({ ...common, keeper: report, send }) : [];
   const copyMaker = new CopyMaker(common);
   const ownPlace = nodeArrival(common);
   const credentials = new HostCredentials({
@@ -73,6 +86,7 @@ export function openBackgroundTasks(options: Options) {
     void references.seen(document);
     copyMaker.seen(document);
     void ownPlace.seen(document);
+    for (const task of reportWork) void task.seen(document);
   };
-  return { organisation, arrivals, internet, description, audit, copyMaker, credentials, upgrade, seen };
+  return { organisation, arrivals, internet, description, audit, report, copyMaker, credentials, upgrade, seen };
 }

@@ -19,6 +19,11 @@ export interface AlertSettings {
   readonly sealedCommand?: string;
   /** Whether the operator's postmaster gets alerts. If absent, only while they have no other destination. */
   readonly postmaster?: 'Always' | 'Never';
+  /** The recipients of the monthly report. If absent, the operator's postmaster. */
+  readonly reportMail?: readonly string[];
+  readonly isReportOff?: boolean;
+  /** The last month whose report is being sent, and the recipients that have it. Null: all of them. */
+  readonly reportSent?: { readonly month: string; readonly to: readonly string[] | null };
 }
 
 /** The section `alerts` of holdfast.yaml. */

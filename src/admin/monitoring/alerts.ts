@@ -92,6 +92,8 @@ export interface AlertText {
 export interface RaisedAlert extends AlertText {
   /** Milliseconds since 1970. */
   readonly atMs: number;
+  /** Identifies a text that another host may send again, such as the monthly report. A mailbox then takes it once. */
+  readonly key?: string;
 }
 
 export function alertText({ kind, trouble, sinceMs }: Alert, { headline, servers, seenBy }: AlertOverview): AlertText {

@@ -5,6 +5,7 @@
  */
 
 import * as v from 'valibot';
+import { sum } from '../../base/sum.ts';
 import { HOUR_MS, MINUTE_MS } from '../../base/units.ts';
 import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
 import type { FailoverSummary } from '../cluster/failover-summaries.ts';
@@ -247,8 +248,4 @@ function lag({ copyQueueLength, replayQueueLength }: ClusterOverview['groups'][n
 function extreme(choose: (...values: number[]) => number, values: readonly (number | null)[]): number | null {
   const known = values.filter((each) => each !== null);
   return known.length === 0 ? null : choose(...known);
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, each) => total + each, 0);
 }

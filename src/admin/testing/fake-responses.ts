@@ -66,6 +66,7 @@ export const filesAnswers: Readonly<Record<string, unknown>> = {
   'settle-organisation': { notes: [], behind: [] },
   'restore-copy': { archive: null },
   'fetch-from-archive': { archive: null },
+  'exchange-report-records': [],
   'last-logins': [],
   'open-sessions': [],
   'lock-storage': { isHeld: true },

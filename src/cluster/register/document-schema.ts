@@ -295,9 +295,11 @@ const joinRecord = fields({
   claimedBy: optional(fields({ host: name, key: name })),
 });
 
+const alertRecipients = shortList(comment, alertSettingLimits.recipients);
 const alerts = fields({
-  mail: optional(shortList(comment, alertSettingLimits.recipients)),
-  isImplicitTls: optional(truth),
+  ...each(['mail', 'reportMail'], optional(alertRecipients)),
+  ...each(['isImplicitTls', 'isReportOff'], optional(truth)),
+  reportSent: optional(fields({ month: comment, to: nullable(alertRecipients) })),
   postmaster: optional(v.picklist(['Always', 'Never'])),
   ...each(['from', 'relay', 'relayUser'], optional(comment)),
   ...each(

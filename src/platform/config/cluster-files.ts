@@ -122,6 +122,9 @@ export const hostFiles = {
   modes: (dataFolder: string) => join(dataFolder, 'modes.json'),
   /** What the console plots. */
   history: (dataFolder: string) => join(dataFolder, 'history.json'),
+  /** The records of the monthly report: those of the whole cluster, and those that this host's hub has counted. */
+  reportRecords: (dataFolder: string) => join(dataFolder, 'report-records.json'),
+  mailCounts: (dataFolder: string) => join(dataFolder, 'mail-counts.json'),
   /** The register's alert settings, as last seen. */
   alertSettings: (dataFolder: string) => join(dataFolder, 'alert-settings.json'),
   /** The alerts that were sent. */

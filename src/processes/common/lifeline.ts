@@ -2,6 +2,7 @@
 
 import type { TestAlertResults } from '../../admin/alerts/alert-methods.ts';
 import type { FrontEndReport, FrontEndTraffic } from '../../admin/context.ts';
+import type { RaisedAlert } from '../../admin/monitoring/alerts.ts';
 import type { OpenSession } from '../../admin/recipients/access/session-methods.ts';
 import type { LastLogin, LoginAccount } from '../../admin/recipients/sign-in/login-methods.ts';
 import type { TurnTimes } from '../../base/async/turns.ts';
@@ -62,6 +63,8 @@ export interface RoleRequests {
   readonly recentLogins: (account: LoginAccount) => readonly LastLogin[];
   readonly openSessions: (guid: string) => readonly OpenSession[];
   readonly testAlert: () => Promise<TestAlertResults>;
+  /** `to` is null for the operator's postmaster. False from a process that sends no alerts. Problem('AlertNotSent') */
+  readonly mailReport: (to: string | null, report: RaisedAlert) => Promise<boolean>;
   /** The settings that the service has written (local-settings.ts) are in effect when this resolves. */
   readonly rereadSettings: () => Promise<void>;
 }
@@ -70,7 +73,7 @@ export interface RoleRequests {
 export interface RoleHandlers
   extends Omit<RoleNotices, 'onClusterNews'>,
     Pick<RoleRequests, 'report' | 'read' | 'lastLogins' | 'recentLogins' | 'openSessions'>,
-    Partial<Pick<RoleNotices & RoleRequests, 'onClusterNews' | 'probe' | 'testAlert'>> {
+    Partial<Pick<RoleNotices & RoleRequests, 'onClusterNews' | 'probe' | 'testAlert' | 'mailReport'>> {
   /** Called after the settings were read again. */
   readonly onSettings: () => Promise<void> | void;
   readonly stop: () => Promise<void>;
@@ -114,6 +117,7 @@ function serveRequests(duties: RoleHandlers): void {
       recentLogins,
       openSessions: duties.openSessions,
       testAlert: async () => (await duties.testAlert?.()) ?? [],
+      mailReport: async (to, text) => (await duties.mailReport?.(to, text)) ?? false,
       rereadSettings: async () => {
         rereadSettings();
         await duties.onSettings();

@@ -2,7 +2,7 @@
 
 import type { FrontEndTraffic } from '../../admin/context.ts';
 import type { LoginResult } from '../../directory/login/login-result.ts';
-import type { Track } from '../../mail/transit/tracking.ts';
+import type { Track, TrackingEvent } from '../../mail/transit/tracking.ts';
 import type { HubStatus } from '../../transport/hub-core.ts';
 import type { Verdict } from '../../transport/reception/acceptance.ts';
 import type { JmapTraffic } from '../../web/server/jmap/jmap-routes.ts';
@@ -24,6 +24,8 @@ export class RoleTraffic {
   #sumSeconds = 0;
   #sent = 0;
   #rejected = 0;
+  readonly #volume = { received: 0, receivedBytes: 0, submitted: 0, submittedBytes: 0 };
+  #lastId = '';
 
   loggedIn(outcome: LoginResult['outcome']): void {
     if (outcome === 'ok') this.#logins.right += 1;
@@ -45,8 +47,22 @@ export class RoleTraffic {
   countingRejections(track: Track): Track {
     return (event) => {
       if (event.kind === 'REJECT') this.#rejected += 1;
+      if (event.kind === 'RECEIVE') this.#received(event);
       track(event);
     };
+  }
+
+  /** A message whose recipients got different replies has several events in a row. */
+  #received({ id, login, sizeBytes = 0 }: TrackingEvent): void {
+    if (id === this.#lastId) return;
+    this.#lastId = id;
+    this.#volume[login === undefined ? 'received' : 'submitted'] += 1;
+    this.#volume[login === undefined ? 'receivedBytes' : 'submittedBytes'] += sizeBytes;
+  }
+
+  /** For the monthly report. */
+  get volume() {
+    return { ...this.#volume, sent: this.#sent, rejected: this.#rejected };
   }
 
   report(): FrontEndTraffic {

@@ -50,6 +50,7 @@ export function hostHandlers(parts: HandlerParts): readonly RequestHandler[] {
     ...parts.addresses.handlers(),
     ...parts.tasks.internet.handlers,
     ...parts.tasks.audit.handlers,
+    parts.tasks.report.handler,
     ...parts.tasks.credentials.handlers,
   ];
 }

@@ -64,6 +64,19 @@ export function alertChannels(options: AlertChannelsOptions): readonly AlertChan
   return [...channels, { ...way('postmaster', false, (text) => inboxes.sendToPostmaster(text)), isInbox: true }];
 }
 
+/** `to` is null for the operator's postmaster. A mailbox of this cluster needs no relay. Problem('AlertNotSent') */
+export function sendReport(options: AlertChannelsOptions, to: string | null, report: RaisedAlert): Promise<void> {
+  const { inboxes } = options;
+  const deliver = async (): Promise<void> => {
+    if (inboxes === undefined) throw new Error('a cluster that was restored for a drill sends none');
+    if (to === null) return await inboxes.sendToPostmaster(report);
+    return await (inboxes.has(to)
+      ? inboxes.sendTo(to, report, { isForOperator: true })
+      : sendMail(options, to, report));
+  };
+  return way('report', false, deliver).send(report);
+}
+
 function way(name: string, isFromFile: boolean, deliver: AlertChannel['send']): AlertChannel {
   const send = async (text: RaisedAlert): Promise<void> => {
     try {

@@ -15,18 +15,24 @@ export interface HostAlertsOptions extends Pick<AlertNotifierOptions, 'picture' 
 }
 
 export function startAlerts(options: HostAlertsOptions): AlertNotifier {
-  const { config, dataFolder, inboxes, picture, ticks, clock, logger } = options;
+  const { config, dataFolder, picture, ticks, clock, logger } = options;
   const { host, alerts: file } = config;
-  const noted = localSettings<AlertSettings>(hostFiles.alertSettings(dataFolder), {}, clock);
-  const ways = () =>
-    alertChannels({
-      cluster: noted(),
-      file: file ?? {},
-      open: (sealed) => openSetting(dataFolder, sealed),
-      hostName: host,
-      domain: domainToASCII(config.acceptedDomains[0] ?? host),
-      clock,
-      inboxes,
-    });
+  const current = channelOptions(options);
+  const ways = () => alertChannels(current());
   return new AlertNotifier({ host, path: hostFiles.alerts(dataFolder), ways, file, picture, ticks, clock, logger });
+}
+
+/** The returned function follows the settings. */
+export function channelOptions(options: Omit<HostAlertsOptions, 'picture'>): () => AlertChannelsOptions {
+  const { config, dataFolder, inboxes, clock } = options;
+  const noted = localSettings<AlertSettings>(hostFiles.alertSettings(dataFolder), {}, clock);
+  return () => ({
+    cluster: noted(),
+    file: config.alerts ?? {},
+    open: (sealed) => openSetting(dataFolder, sealed),
+    hostName: config.host,
+    domain: domainToASCII(config.acceptedDomains[0] ?? config.host),
+    clock,
+    inboxes,
+  });
 }

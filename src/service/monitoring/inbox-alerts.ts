@@ -49,9 +49,11 @@ export class InboxAlerts {
     return isInDomains(acceptedDomains.map(canonicalDomain), address) && listedMailbox(finders, address) !== undefined;
   }
 
-  async sendTo(address: string, alert: RaisedAlert): Promise<void> {
+  async sendTo(address: string, alert: RaisedAlert, { isForOperator = false } = {}): Promise<void> {
     const target = await this.#locate({ address });
     if (target === undefined) throw new Error(`${address} has no mailbox`);
+    if (isForOperator && belongsToCustomer(this.#options.customers(), target.address))
+      throw new Error(`${address} leads to a customer's mailbox`);
     await this.#deliver(target, alert);
   }
 
@@ -96,7 +98,7 @@ export class InboxAlerts {
     const copy = target.finder.active();
     if (copy === undefined) throw new Error(UNAVAILABLE);
     const { host } = this.#options;
-    const about = JSON.stringify([host, target.guid, alert.atMs, alert.subject]);
+    const about = JSON.stringify(alert.key ? [alert.key, target.guid] : [host, target.guid, alert.atMs, alert.subject]);
     const id = sha256(Buffer.from(about)).toString('hex', 0, deliveryLimits.idBytes);
     const domain = domainToASCII(domainOf(target.address));
     const envelope = { from: `postmaster@${domain}`, to: target.address, messageId: `${id}@${host}.${domain}` };

@@ -139,6 +139,11 @@ export class FrontEndProcess {
     return this.#ask((calls) => calls.question('testAlert', limitMs)());
   }
 
+  /** Unlike the other requests, it rejects with the process's Problem. */
+  async mailReport(limitMs: number, ...request: Parameters<RoleRequests['mailReport']>): Promise<boolean> {
+    return (await this.#running?.calls.question('mailReport', limitMs)(...request)) === true;
+  }
+
   /** Reads in a storage group now. With `needsDisk`, the probe also fails unless the process's own disk syncs. */
   async read(request: ReadRequest, needsDisk: boolean): Promise<FrontEndProbe> {
     const { storageGroup, limitMs } = request;

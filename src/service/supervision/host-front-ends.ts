@@ -7,6 +7,7 @@
 
 import { TEST_ALERT_MS, type TestAlertResults } from '../../admin/alerts/alert-methods.ts';
 import type { FrontEndProbe } from '../../admin/context.ts';
+import type { RaisedAlert } from '../../admin/monitoring/alerts.ts';
 import { mergeSessions, type OpenSession } from '../../admin/recipients/access/session-methods.ts';
 import {
   LAST_LOGINS_MS,
@@ -35,6 +36,8 @@ const COPIES_POLL_MS = 50;
 /** The interval and the timeout of each front end's test read in each storage group. */
 const READ_INTERVAL_MS = 2_000;
 const REREAD_LIMIT_MS = 1_000;
+/** Long enough for a slow mail server. A report that is given up while it is on its way would be sent again. */
+const REPORT_LIMIT_MS = 30 * 60_000;
 
 export interface HostFrontEndsOptions {
   readonly config: HostConfig;
@@ -146,6 +149,13 @@ export class HostFrontEnds {
       'TimedOut',
       "Cannot send an alert: the access process does not respond. See the host's log.",
     );
+  }
+
+  /** Problem('AlertNotSent' | 'TimedOut') */
+  async mailReport(to: string | null, report: RaisedAlert): Promise<void> {
+    const access = this.processes.find(({ role }) => role === 'access');
+    if (!(await access?.mailReport(REPORT_LIMIT_MS, to, report)))
+      throw temporaryProblem('AlertNotSent', 'Cannot send the monthly report: the access process is not running.');
   }
 
   /**

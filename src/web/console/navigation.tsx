@@ -16,6 +16,7 @@ import { MailPolicyPage } from './pages/mail-policy.tsx';
 import { MailSearchPage } from './pages/mail-search.tsx';
 import { OverviewPage } from './pages/overview.tsx';
 import { QuarantinedMessagePage, QuarantinePage } from './pages/quarantine.tsx';
+import { ReportPage } from './pages/report.tsx';
 import { ErasurePage, ErasuresPage } from './pages/retention.tsx';
 import { CopiesPage, StorageGroupPage, StoragePage } from './pages/storage.tsx';
 import { TrackingPage } from './pages/tracking.tsx';
@@ -49,6 +50,7 @@ const pages: Readonly<Record<string, readonly [Page, Page?]>> = {
   copies: [CopiesPage],
   backup: [BackupPage],
   history: [HistoryPage],
+  report: [ReportPage],
   internet: [InternetPage],
   alerts: [AlertsPage],
   audit: [AuditPage],
@@ -82,6 +84,7 @@ const menu: MenuSections = {
   ],
   Administration: [
     ['alerts', 'Alerts', 'bell'],
+    ['report', 'Monthly report', 'calendar'],
     ['audit', 'Audit log', 'list'],
     ['administrators', 'Administrators', 'key'],
     ['commands', 'Commands', 'prompt'],

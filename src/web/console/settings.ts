@@ -28,7 +28,18 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   'Set-AcceptedDomain': { command: 'Get-AcceptedDomain', chosenBy, columns: ['DomainType', 'Customer'] },
   'Set-AlertSettings': {
     command: 'Get-AlertSettings',
-    columns: ['Mail', 'NotifyPostmaster', 'From', 'Relay', 'RelayImplicitTls', 'RelayUser', 'Webhook', 'Command'],
+    columns: [
+      'Mail',
+      'NotifyPostmaster',
+      'From',
+      'Relay',
+      'RelayImplicitTls',
+      'RelayUser',
+      'Webhook',
+      'Command',
+      'MonthlyReport',
+      'ReportRecipients',
+    ],
   },
   'Set-Archive': { command: 'Get-Archive', columns: ['Keep', 'DrillInterval', 'Endpoint', 'Region', 'AccessKeyId'] },
   'Set-CASMailbox': {

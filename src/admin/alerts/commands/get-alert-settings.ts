@@ -22,11 +22,15 @@ export const getAlertSettings = declareCommand({
     { name: 'Command', type: 'text', description: `${HIDDEN_COMMAND} if a shell command is set.` },
     { name: 'SendingHosts', type: 'list', description: 'The running hosts that have a destination for alerts.' },
     { name: 'FileSettings', type: 'list', description: 'Each setting in a holdfast.yaml, and whether it applies.' },
+    { name: 'MonthlyReport', type: 'boolean', description: 'Whether the monthly report is sent by mail.' },
+    { name: 'ReportRecipients', type: 'list', description: "Who gets it; empty: the operator's postmaster." },
+    { name: 'LastReportSent', type: 'text', description: 'The last month that was sent, such as 2026-12.' },
   ],
   examples: [{ line: 'Get-AlertSettings', what: 'Shows all settings.' }],
   handler: async (context) => {
     const [{ alerts = {} }, conditions] = await Promise.all([context.register(), context.hostConditions()]);
     const sending = conditions.filter((condition) => alertReportOf(condition).sendsAlerts);
+    const sent = alerts.reportSent;
     return [
       {
         Mail: alerts.mail ?? [],
@@ -42,6 +46,11 @@ export const getAlertSettings = declareCommand({
           ({ host, key, value, isOverridden }) =>
             `${host}: ${key} ${value} (${isOverridden ? 'overridden' : 'in effect'})`,
         ),
+        MonthlyReport: alerts.isReportOff !== true,
+        ReportRecipients: alerts.reportMail ?? [],
+        LastReportSent: sent
+          ? `${sent.month}${sent.to === null ? '' : `, so far only to ${sent.to.join(', ')}`}`
+          : null,
       },
     ];
   },

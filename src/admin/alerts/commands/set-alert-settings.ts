@@ -1,8 +1,10 @@
-/** Set-AlertSettings: where all hosts send alerts. */
+/** Set-AlertSettings: where all hosts send alerts, and who gets the monthly report. */
 
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
+import { customersOf } from '../../../cluster/register/configuration/customers.ts';
 import { next } from '../../../cluster/register/failover/changes.ts';
+import { belongsToCustomer } from '../../../mail/customers.ts';
 import { parseSmartHost } from '../../../mail/transit/outgoing/send-connector.ts';
 import {
   type AlertSettings,
@@ -63,6 +65,14 @@ function parameters() {
     Command: orNone(fits, `a shell command of at most ${secretBytes} bytes`, secretBytes)
       .describe('A shell command. It gets the text on standard input, and the subject in HOLDFAST_SUBJECT.')
       .optional(),
+    MonthlyReport: z.boolean().describe('Whether the monthly report is sent by mail; default: true.').optional(),
+    ReportRecipients: z
+      .array(address)
+      .max(recipients, `at most ${recipients}`)
+      .describe(
+        "The addresses that get the monthly report, none of them a customer's; default: the operator's postmaster.",
+      )
+      .optional(),
   });
 }
 
@@ -72,7 +82,7 @@ type Change = { readonly [Key in keyof AlertSettings]?: AlertSettings[Key] | und
 
 export const setAlertSettings = declareCommand({
   name: 'Set-AlertSettings',
-  synopsis: 'Sets where alerts are sent: to the postmaster, by mail, to a webhook, or to a command.',
+  synopsis: 'Sets where alerts and the monthly report are sent.',
   description:
     'Changes the given settings for all hosts; the value none clears one. A setting takes precedence over the same key under alerts in holdfast.yaml, and the other keys there stay in effect. Every host keeps the settings on its disk, so it sends alerts without a quorum too. Test-Alert tests them.',
   parameters,
@@ -85,6 +95,7 @@ export const setAlertSettings = declareCommand({
       what: 'Sends them through a relay, and prompts for its password.',
     },
     { line: 'Set-AlertSettings -Webhook none', what: 'Stops calling the webhook.' },
+    { line: 'Set-AlertSettings -MonthlyReport:false', what: 'Stops sending the monthly report.' },
   ],
   handler: async (context, given) => {
     if (Object.values(given).every((value) => value === undefined))
@@ -92,6 +103,9 @@ export const setAlertSettings = declareCommand({
     const change = changeOf(given, (text) => context.sealAlertSetting(text));
     let alerts: AlertSettings = {};
     await context.changeRegister((document) => {
+      const foreign = change.reportMail?.find((address) => belongsToCustomer(customersOf(document), address));
+      if (foreign !== undefined)
+        refuse(`${foreign} is a customer's, and the report names mailboxes of all customers. Give another address`);
       alerts = changed(document.alerts ?? {}, change);
       return { ...next(document), alerts };
     });
@@ -103,11 +117,16 @@ export const setAlertSettings = declareCommand({
 function changeOf(given: Given, seal: (text: string) => string): Change {
   const { Mail, NotifyPostmaster, From, Relay, RelayImplicitTls, RelayUser, RelayPassword, Webhook, Command } = given;
   const unlessNone = (text: string): string | undefined => (NONE.test(text) ? undefined : text.trim());
-  const mail = [...new Set(Mail?.filter((address) => !NONE.test(address)))];
+  const listOf = (addresses: readonly string[]): readonly string[] | undefined => {
+    const list = [...new Set(addresses.filter((address) => !NONE.test(address)))];
+    return list.length === 0 ? undefined : list;
+  };
   const [webhook, command] = [Webhook && unlessNone(Webhook), Command && unlessNone(Command)];
   const noLogin = { relayUser: undefined, sealedRelayPassword: undefined };
   return {
-    ...(Mail && { mail: mail.length === 0 ? undefined : mail }),
+    ...(Mail && { mail: listOf(Mail) }),
+    ...(given.ReportRecipients && { reportMail: listOf(given.ReportRecipients) }),
+    ...(given.MonthlyReport !== undefined && { isReportOff: !given.MonthlyReport || undefined }),
     ...(NotifyPostmaster && { postmaster: NotifyPostmaster === 'Auto' ? undefined : NotifyPostmaster }),
     ...(From && { from: unlessNone(From) }),
     ...(Relay && (NONE.test(Relay) ? { relay: undefined, isImplicitTls: undefined, ...noLogin } : { relay: Relay })),
@@ -119,13 +138,14 @@ function changeOf(given: Given, seal: (text: string) => string): Change {
   };
 }
 
+function refuse(state: string): never {
+  throw new Problem('ParameterInvalid', `${CANNOT}: ${state}.`);
+}
+
 /** Problem('ParameterInvalid') */
 function changed(before: AlertSettings, change: Change): AlertSettings {
   const entries = Object.entries({ ...before, ...change }).filter(([, value]) => value !== undefined);
   const after: AlertSettings = Object.fromEntries(entries);
-  const refuse = (state: string): never => {
-    throw new Problem('ParameterInvalid', `${CANNOT}: ${state}.`);
-  };
   const hasLogin = after.relayUser !== undefined;
   if (hasLogin !== (after.sealedRelayPassword !== undefined))
     refuse('a login needs both a user and a password. Give -RelayUser and -RelayPassword');

@@ -24,6 +24,17 @@ export const editAlertMail = (settings: Row): Task => ({
   current: settings,
 });
 
+export const editReportMail = (settings: Row): Task => ({
+  ...common,
+  title: 'Edit report mail',
+  fields: [
+    { name: 'MonthlyReport', label: 'Send every month' },
+    { name: 'ReportRecipients', label: 'Recipients', help: "By default the operator's postmaster.", cleared: 'none' },
+  ],
+  current: settings,
+  done: 'Settings saved.',
+});
+
 /** These two values are never shown, so the form starts empty. */
 export const setAlertWebhook = (): Task => ({
   ...common,
