@@ -98,3 +98,16 @@ test("alerts: the postmaster's mailbox: takes each once, even if locked, and sen
   world.cluster.hosted(GROUP).stop();
   await assert.rejects(send(), /does not answer/);
 });
+
+test("alerts: a report: arrives once if it is sent again an hour later, and never in a customer's mailbox", async (t) => {
+  const { world, site, alerts, create, inboxOf } = await start(t);
+  await create(ANNA);
+  const send = (key: string, atMs: number) =>
+    world.finish(alerts.sendTo(ANNA, { subject: `report ${atMs}`, text: '', atMs, key }, { isForOperator: true }));
+  await send('2026-12', 1_000);
+  await world.failOver(GROUP);
+  await send('2026-12', 3_600_000);
+  site.customers = { 'a.test': 'firm' };
+  await assert.rejects(send('2027-01', 2_000), /leads to a customer's mailbox/);
+  assert.equal(inboxOf(ANNA).length, 1);
+});

@@ -11,6 +11,7 @@ const LISTED = { largest: 10, inactive: 20, failovers: 50, gaps: 20 };
 /** A measurement this soon after the start of a month stands for that start. */
 const PUNCTUAL_MS = HOUR_MS;
 const FORECAST = { leastMeasuredMs: 7 * DAY_MS, furthestMs: 3_650 * DAY_MS };
+const UNSURE = ', as far as is known';
 
 export interface ReportLine {
   readonly section: string;
@@ -81,10 +82,10 @@ function mailGaps({ records, silentHosts, startMs, endMs, nowMs, hubs }: Report)
   const byHost = Map.groupBy(ofKind(records, 'mail'), ({ host }) => host);
   return [...new Set([...byHost.keys(), ...hubs])].flatMap((host) => {
     const tallies = byHost.get(host) ?? [];
-    const gap = (fromMs: number, toMs: number, why: string): string[] => {
-      const period = `from ${time(Math.max(fromMs, startMs))} to ${time(Math.min(toMs, endMs))}`;
-      return fromMs < endMs && toMs > startMs ? [`Any mail at ${host} ${period} is not counted: ${why}.`] : [];
-    };
+    const periodIn = (fromMs: number, toMs: number): string[] =>
+      fromMs < endMs && toMs > startMs
+        ? [`between ${time(Math.max(fromMs, startMs))} and ${time(Math.min(toMs, endMs))}`]
+        : [];
     const isHub = hubs.includes(host);
     const isSilent = isHub && silentHosts.includes(host);
     const ended = tallies.flatMap(({ atMs, untilMs, isClosed }, index) => {
@@ -92,9 +93,13 @@ function mailGaps({ records, silentHosts, startMs, endMs, nowMs, hubs }: Report)
       const monthEndMs = spanOf(monthOf(atMs)).endMs;
       const isCounting = next === undefined && isHub && nowMs < monthEndMs;
       if (isClosed || isCounting || (next === undefined && isSilent)) return [];
-      return gap(untilMs, Math.min(next?.atMs ?? monthEndMs, monthEndMs), 'its hub did not stop in order');
+      return periodIn(untilMs, Math.min(next?.atMs ?? monthEndMs, monthEndMs));
     });
-    return [...ended, ...(isSilent ? gap(tallies.at(-1)?.untilMs ?? 0, endMs, 'it does not answer') : [])];
+    const unread = isSilent ? periodIn(tallies.at(-1)?.untilMs ?? 0, endMs) : [];
+    return [
+      ...ended.map((period) => `The hub of ${host} ended abruptly ${period}, and its last counts are lost.`),
+      ...unread.map((period) => `Any mail that ${host} handled ${period} is not counted.`),
+    ];
   });
 }
 
@@ -193,7 +198,7 @@ function failoverLines(report: Report, isComplete: boolean): readonly Line[] {
 
 /** As of the end of the month. The last one may be from an earlier month. */
 function drillLines(report: Report): readonly Line[] {
-  const { records, measured, document, endMs } = report;
+  const { records, measured, document, silentGroups, endMs } = report;
   const lineOf = (kind: 'archive' | 'test', subject: string, item: string, none = 'none recorded'): Line => {
     const drills = ofKind([...records, ...measured], kind).filter(
       (each) => each.subject === subject && each.atMs < endMs,
@@ -202,7 +207,8 @@ function drillLines(report: Report): readonly Line[] {
       Math.max(0, ...drills.filter((each) => each.hasPassed === hasPassed).map(({ atMs }) => atMs));
     const [passedMs, failedMs] = [latestMs(true), latestMs(false)];
     const failed = failedMs > passedMs ? `. The one at ${time(failedMs)} failed` : '';
-    return line(item, `${passedMs === 0 ? none : time(passedMs)}${failed}`);
+    const isSure = kind === 'test' || !silentGroups.some(({ group }) => group.name === subject);
+    return line(item, `${passedMs === 0 ? none : time(passedMs)}${isSure ? '' : UNSURE}${failed}`, null, isSure);
   };
   const noArchive = document.archive === undefined ? 'none: no archive is enabled' : undefined;
   return [
@@ -221,7 +227,7 @@ function mailboxSections({ mailboxes, inactive, silentGroups, lacksLogins }: Rep
   const unused = inactive.map(({ address, loginMs }) =>
     line(address, loginMs === undefined ? 'no login recorded' : `last login at ${time(loginMs)}`, null, isSure),
   );
-  const inactiveCount = `${number(inactive.length)}${isSure ? '' : ', as far as is known'}`;
+  const inactiveCount = `${number(inactive.length)}${isSure ? '' : UNSURE}`;
   return {
     'Largest mailboxes now': [
       totalLine('All mailboxes', mailboxes.length, hasAll),

@@ -109,7 +109,7 @@ function reportMail(options: ReportTasksOptions): ReconciledWork<RegisterDocumen
     stateOf: ({ alerts: { isReportOff, reportSent: sent, reportMail: to } = {} }) => {
       const month = dueMonth();
       const isSent = sent !== undefined && (sent.month > month || (sent.month === month && sent.to === null));
-      return isReportOff || isSent ? undefined : `${month} ${to}`;
+      return isReportOff || isSent ? undefined : JSON.stringify([month, to]);
     },
     run: async (document) => {
       const [month, context, records] = [dueMonth(), options.context(), await keeper.all()];

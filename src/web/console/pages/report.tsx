@@ -32,7 +32,10 @@ export function ReportPage({ detail, picture }: PageProps) {
       </Loaded>
       <Loaded query={settings}>
         {(row) => {
-          const before = { 'Last sent': textOf(row['LastReportSent']) || 'Never' };
+          const before = {
+            'Last sent': textOf(row['LastReportSent']) || 'Never',
+            'Default recipient': "The operator's postmaster",
+          };
           return <SettingsPanel title="By mail" task={editReportMail(row)} before={before} />;
         }}
       </Loaded>
