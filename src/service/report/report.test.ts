@@ -323,3 +323,9 @@ test('report: a message whose recipients get different replies: counts once, and
   const expected = { received: 1, receivedBytes: 10, submitted: 1, submittedBytes: 5, sent: 0, rejected: 1 };
   assert.deepEqual(traffic.volume, expected);
 });
+
+test('report: an administrator of some domains: is refused', async (t) => {
+  const site = await afterDecember(t);
+  site.caller = { name: 'carla', domains: ['example.test'] };
+  await assert.rejects(site.report(), /Get-MonthlyReport/);
+});
