@@ -37,7 +37,7 @@ export async function benchTracking({ folder, isQuick }: PartOptions): Promise<v
   const rows = [['reading the files', '', whole(readMs), '1.0']];
   for (const [name, query] of Object.entries(QUERIES)) {
     startMs = performance.now();
-    const found = await searchInThread(folder, { ...query, limit: 5_000 });
+    const found = await searchInThread([{ folder, host: 'hub1' }], { ...query, limit: 5_000 });
     const ms = performance.now() - startMs;
     rows.push([name, whole(found.events.length), whole(ms), oneDecimal(ms / readMs)]);
   }

@@ -31,7 +31,7 @@ function clusterWithThreeOfEach(): FakeCluster {
   const origin = { host: 'hub1', caller: 'ada', source: 'Shell', address: null, parameters: {}, object: null };
   cluster.answers['search-audit-log'] = events.map(({ id, atMs }) => ({ ...origin, id, atMs, command: 'Set-Cluster' }));
   cluster.onAskHost = ({ to }) => {
-    cluster.answers['search-tracking-log'] = { events: to === 'hub1' ? events : [], isCut: false };
+    cluster.answers['search-tracking-log'] = { events: to === 'hub1' ? events : [], isCut: false, logs: [] };
   };
   return cluster;
 }

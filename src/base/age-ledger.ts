@@ -70,6 +70,11 @@ export class AgeLedger {
     this.#sinceMs = new Map(keys.map((key) => [key, this.#sinceMs.get(key) ?? nowMs]));
   }
 
+  /** Makes an item at least this old, for one that has aged on another host. `load` must have resolved. */
+  raise(key: string, ageMs: number): void {
+    this.#sinceMs.set(key, this.#options.clock.monotonicMs() - Math.max(ageMs, this.ageMs(key)));
+  }
+
   /** Writes the file, unless that was done within `everyMs`. Never rejects. */
   async save(everyMs = SAVE_AGES_EVERY_MS): Promise<void> {
     const { clock, file } = this.#options;

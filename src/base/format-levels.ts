@@ -57,6 +57,9 @@ export const neededLevel = {
   // The records of the [monthly report](docs/operations/monthly-report.md), and their exchange between hosts. Below:
   // no report is sent, and `Get-MonthlyReport` is refused.
   monthlyReport: 10,
+  // Copies of the [tracking log](docs/operations/message-tracking.md#copies) and of the last logins on other hosts.
+  // Below: each host has only its own, and a search says so when a host is missing.
+  trackingCopies: 10,
   // The restore of one folder from a backup. Below: `Restore-Mailbox -Folder` is refused.
   folderRestore: 10,
   // Phones, titles and photos in the [global address list](docs/guide/staff-directory.md). Below: `Set-User` and

@@ -83,8 +83,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
     }),
     ...(first && { testAlert: () => first.alerts.test(), mailReport: first.mailReport }),
     read: parts.read,
-    lastLogins: (addresses) => parts.lastLogins.of(addresses),
-    recentLogins: (account) => parts.lastLogins.recent(account),
+    logins: parts.lastLogins,
     openSessions: (guid) => parts.sessions.of(guid),
     onSettings: async () => {
       watch.lookNow();

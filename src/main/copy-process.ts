@@ -119,7 +119,7 @@ export async function runCopy(args: CopyArguments): Promise<void> {
     () => maintenance.stop(),
     () => copy.close('the host stops'),
     () => folder.close(),
-    () => tracking.flush(),
+    () => tracking.close(),
   ]);
 }
 

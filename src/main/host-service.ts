@@ -69,7 +69,6 @@ import { HostConditions } from '../service/supervision/host-conditions.ts';
 import { HostCopies } from '../service/supervision/host-copies.ts';
 import { HostFrontEnds } from '../service/supervision/host-front-ends.ts';
 import { HostKeeper, wakeKeeper } from '../service/supervision/host-keeper.ts';
-import { pruneTrackingLog } from '../service/tracking/host-tracking.ts';
 import { LiftWait } from '../service/upgrade/lift-wait.ts';
 import { programVersion } from '../tools/shell/command-line.ts';
 import { FastPathListener } from '../tools/shell/fast-path-listener.ts';
@@ -200,7 +199,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     for (const part of [frontEnds, alarm]) part.start();
     const watched = { ...served, keys: new HostKeys({ ...common, ...parts }), onSeen };
     watches.push(watchHostList(watched, () => void settings.written.then(() => frontEnds.onRegisterPolled())));
-    if (takesCommands(config)) watches.push(edited.watch(), tasks.audit.start(), pruneTrackingLog(watched));
+    if (takesCommands(config)) watches.push(edited.watch(), tasks.audit.start(), ...tasks.records.start());
   };
   return {
     start: async () => {
@@ -213,9 +212,9 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       for (const watch of watches) watch.stop();
       // Hand off first. Until then the front ends stay open, and this host still sends heartbeats and votes.
       if (isMailboxHost) await cluster.stop(() => copies.stop());
-      await addresses.stop();
+      await Promise.all([addresses.stop(), tasks.records.copyLogins()]);
       await Promise.all([frontEnds.stop(), jobs.stop(), keeper.stop(), alarm.stop()]);
-      await Promise.all([copies.stop(), tasks.report.stop()]);
+      await Promise.all([copies.stop().then(tasks.records.copyEvents), tasks.report.stop()]);
       stopListening();
       networks.stop();
       votes.close();

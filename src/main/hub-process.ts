@@ -108,7 +108,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     report: () => ({ ...parts.report(), spamFilter: judges.spamFilter.report(), portFaults: parts.descriptors.faults }),
     stop: async () => {
       outgoing.close();
-      await Promise.all([worker.close(), tracking.flush(), counter.stop()]);
+      await Promise.all([worker.close(), tracking.close(), counter.stop()]);
     },
   });
 }
@@ -148,8 +148,7 @@ function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleHand
     },
     report: own.report,
     read: parts.read,
-    lastLogins: (addresses) => lastLogins.of(addresses),
-    recentLogins: (account) => lastLogins.recent(account),
+    logins: lastLogins,
     openSessions: (guid) => parts.sessions.of(guid),
     probe: (recentMs) => queues.probe(recentMs),
   });

@@ -24,6 +24,7 @@ import { RecordKeeper } from './report/record-keeper.ts';
 import { type ReportTasksOptions, reportTasks } from './report/report-tasks.ts';
 import { otherCommandHosts, takesCommands } from './security/host-callers.ts';
 import type { HostFrontEnds } from './supervision/host-front-ends.ts';
+import { openHostRecords } from './tracking/host-records.ts';
 import { upgradeFinisher } from './upgrade/upgrade-finisher.ts';
 
 type Options = Pick<
@@ -33,8 +34,8 @@ type Options = Pick<
   readonly contexts: CommandContexts;
   readonly mailboxMoves: MailboxMoves;
   readonly hostList: HostList;
+  readonly frontEnds: HostFrontEnds;
   readonly onKeysChanged: () => void;
-  readonly frontEnds: Pick<HostFrontEnds, 'mailReport'>;
 };
 
 export type BackgroundTasks = ReturnType<typeof openBackgroundTasks>;
@@ -67,6 +68,7 @@ export function openBackgroundTasks(options: Options) {
   });
   const send: ReportTasksOptions['send'] = (to, text) => options.frontEnds.mailReport(to, text);
   const reportWork = takesCommands(config) ? reportTasks({ ...common, keeper: report, send }) : [];
+  const records = openHostRecords(options);
   const copyMaker = new CopyMaker(common);
   const ownPlace = nodeArrival(common);
   const credentials = new HostCredentials({
@@ -85,8 +87,21 @@ export function openBackgroundTasks(options: Options) {
     void arrivals.seen(document);
     void references.seen(document);
     copyMaker.seen(document);
+    records.seen(document);
     void ownPlace.seen(document);
     for (const task of reportWork) void task.seen(document);
   };
-  return { organisation, arrivals, internet, description, audit, report, copyMaker, credentials, upgrade, seen };
+  return {
+    organisation,
+    arrivals,
+    internet,
+    description,
+    audit,
+    records,
+    report,
+    copyMaker,
+    credentials,
+    upgrade,
+    seen,
+  };
 }

@@ -108,8 +108,9 @@ export const hubSettings = {
     name: 'MessageTrackingLogMaxDirectorySize',
     kind: 'size',
     most: 16 * GIB,
-    byDefault: GIB,
-    description: 'The maximum size of the message tracking log on each host. The oldest files are deleted first.',
+    byDefault: 2 * GIB,
+    description:
+      "The maximum size of the message tracking log on each host, with its copies of other hosts' logs. The oldest files are deleted first.",
   },
   tracksSubjects: {
     name: 'MessageTrackingLogSubjectLoggingEnabled',

@@ -76,7 +76,11 @@ test('shared mailbox: in another storage group, then in hers: she opens it until
   assert.match(await said(atDesk, 'SELECT INBOX'), /\* 1 EXISTS/);
   assert.match(await statByPop(demo, BOTH, phone), /^\+OK 1 /);
   const last = async (Identity: string) => (await demo.cmdlet('Get-MailboxStatistics', { Identity }))[0] ?? {};
-  assert.equal((await last(INFO))['LastLoggedOnUserAccount'], ANNA);
+  assert.partialDeepStrictEqual(await last(INFO), {
+    LastLogonTime: null,
+    LastDelegate: ANNA,
+    LastLoggedOnUserAccount: ANNA,
+  });
   assert.equal((await last(ANNA))['LastLogonAppPassword'], 'Phone');
   const sessions = async (Identity: string) =>
     (await demo.cmdlet('Get-MailboxAccess', { Identity })).filter((row) => row['Type'] === 'Session');

@@ -13,7 +13,7 @@ import { directoryLimits, knownLoginLimits } from '../../src/copy-api/limits.ts'
 import { davLimits } from '../../src/dav/limits.ts';
 import { RECALLED_SESSIONS } from '../../src/directory/sign-in/web-sessions.ts';
 import { jmapLimits } from '../../src/jmap/core/limits.ts';
-import { MAX_LOGINS } from '../../src/processes/access/last-logins.ts';
+import { MAX_LOGINS } from '../../src/processes/common/login-table.ts';
 import { MAX_CONNECTIONS } from '../../src/settings/connection-settings.ts';
 import { defaultImapSettings } from '../../src/settings/imap-settings.ts';
 import { emailLimits } from '../../src/store/emails/limits.ts';

@@ -1,5 +1,6 @@
 /** The rolling upgrade of docs/operations/upgrade.md with the last release's code, on real processes under load. */
 import assert from 'node:assert/strict';
+import { globSync } from 'node:fs';
 import { test } from 'node:test';
 import { HIGHEST_LEVEL, PREVIOUS_LEVEL } from '../../src/base/format-levels.ts';
 import { programVersion } from '../../src/tools/shell/command-line.ts';
@@ -24,6 +25,19 @@ async function serveOn(demo: Demo, TargetMachine: string): Promise<void> {
 async function versionErrors(demo: Demo): Promise<string> {
   const rows = await demo.cmdlet('Test-ReplicationHealth');
   return rows.flatMap((row) => (row['Check'] === 'ClusterVersion' ? String(row['Error']) : [])).join('\n');
+}
+
+/** Hosts of both versions answer, and none makes a copy that the earlier version would show twice or never delete. */
+async function assertTracksAlone(demo: Demo): Promise<void> {
+  await waitFor(
+    'the deliveries are found',
+    async () => (await demo.cmdlet('Get-MessageTrackingLog', { EventId: 'DELIVER' }))[0],
+  );
+  assert.deepEqual(trackingCopies(demo), []);
+}
+
+function trackingCopies({ folder }: Demo): readonly string[] {
+  return globSync('*/tracking-copies/*/*.jsonl', { cwd: folder });
 }
 
 test(
@@ -59,12 +73,14 @@ test(
     assert.partialDeepStrictEqual(versions, [{ Name: upgraded, HighestLevel: HIGHEST_LEVEL }]);
     await assert.rejects(demo.cmdlet('Set-ClusterVersion'), { code: /^FormatLevelNot/ });
     await failOver(old, first);
+    await assertTracksAlone(demo);
     // What the new version has stored, the earlier one serves.
     await failOver(upgraded, first);
     // The new hub delivers to the earlier copies.
     await startAgain(HUB, HOLDFAST);
     await startAgain(upgraded, HOLDFAST);
     await failOver(upgraded, HOLDFAST);
+    await assertTracksAlone(demo);
     await startAgain(old, HOLDFAST);
     await assert.rejects(demo.cmdlet('Set-ClusterVersion'), /witness1 runs an earlier version/);
     await startAgain(WITNESS, HOLDFAST);
@@ -89,6 +105,7 @@ test(
     await waitFor('a profile is stored', () => setTitle().catch(() => undefined));
     await failOver(upgraded, HOLDFAST);
     assert.partialDeepStrictEqual(await demo.cmdlet('Get-User', user), [{ Title: 'Buyer' }]);
+    await waitFor('the tracking logs are copied', async () => trackingCopies(demo)[0]);
     await load.assertNothingLost();
     await assertUpgraded(demo);
   },

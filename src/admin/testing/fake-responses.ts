@@ -68,6 +68,7 @@ export const filesAnswers: Readonly<Record<string, unknown>> = {
   'fetch-from-archive': { archive: null },
   'exchange-report-records': [],
   'last-logins': [],
+  'forget-logins': {},
   'open-sessions': [],
   'lock-storage': { isHeld: true },
   'return-quarantined': 1,

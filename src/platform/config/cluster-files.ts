@@ -99,9 +99,13 @@ export const hostFiles = {
   drill: (dataFolder: string) => join(dataFolder, 'drill'),
   /** The message tracking log of this host's processes. */
   tracking: (dataFolder: string) => join(dataFolder, 'tracking'),
+  /** A folder for the tracking log of each other host. */
+  trackingCopies: (dataFolder: string) => join(dataFolder, 'tracking-copies'),
   /** The audit log: the changes that administrators have made at any host. */
   audit: (dataFolder: string) => join(dataFolder, 'audit'),
   lastLogins: (dataFolder: string, role: string) => join(dataFolder, `last-logins-${role}.json`),
+  /** The last logins at all hosts. */
+  keptLogins: (dataFolder: string) => join(dataFolder, 'last-logins.jsonl'),
   /** The answers that `holdfast setup` was given. */
   setup: (dataFolder: string) => join(dataFolder, 'setup.json'),
   /** The cluster's format level (level-note.ts). */

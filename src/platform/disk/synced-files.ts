@@ -1,9 +1,12 @@
 /** Writes small files that must survive a power loss. The `OnPool` functions do not block the calling thread. */
 import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from 'node:fs';
-import { open, rename } from 'node:fs/promises';
+import { open, rename, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 const OWNER_ONLY = 0o600;
+
+/** The thread is free between the pieces of an iterable. */
+type Content = string | Buffer | Iterable<string>;
 
 /** Syncs a file's bytes, or the names in a folder. */
 export function syncPath(path: string): void {
@@ -39,22 +42,17 @@ export function replaceFile(path: string, text: string | Uint8Array, mode = OWNE
   syncPath(dirname(path));
 }
 
-export async function replaceFileOnPool(path: string, text: string | Buffer): Promise<void> {
+export async function replaceFileOnPool(path: string, text: Content): Promise<void> {
   await writeSyncedOnPool(`${path}.new`, text);
   await rename(`${path}.new`, path);
   await syncPathOnPool(dirname(path));
 }
 
 /** Syncs the file but not its folder, so its name is not durable yet. */
-export async function writeSyncedOnPool(
-  path: string,
-  bytes: string | Buffer,
-  flags = 'w',
-  mode = OWNER_ONLY,
-): Promise<void> {
+export async function writeSyncedOnPool(path: string, bytes: Content, flags = 'w', mode = OWNER_ONLY): Promise<void> {
   const file = await open(path, flags, mode);
   try {
-    await file.writeFile(bytes);
+    await writeFile(file, bytes);
     await file.sync();
   } finally {
     await file.close();

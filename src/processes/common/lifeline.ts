@@ -4,7 +4,7 @@ import type { TestAlertResults } from '../../admin/alerts/alert-methods.ts';
 import type { FrontEndReport, FrontEndTraffic } from '../../admin/context.ts';
 import type { RaisedAlert } from '../../admin/monitoring/alerts.ts';
 import type { OpenSession } from '../../admin/recipients/access/session-methods.ts';
-import type { LastLogin, LoginAccount } from '../../admin/recipients/sign-in/login-methods.ts';
+import type { LastLogin, LoginAccount, RecordedLogin } from '../../admin/recipients/sign-in/login-methods.ts';
 import type { TurnTimes } from '../../base/async/turns.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -17,6 +17,7 @@ import { machineClock } from '../../platform/process/machine.ts';
 import { sendExitReason } from '../../platform/process/pulse.ts';
 import { TurnWatch } from '../../platform/process/turn-watch.ts';
 import { rereadSettings } from './local-settings.ts';
+import type { LoginChanges, LoginCursor, LoginTable } from './login-table.ts';
 
 export interface ReadRequest {
   readonly storageGroup: string;
@@ -50,6 +51,8 @@ export interface RoleNotices {
   readonly onAddresses: (addresses: readonly string[], announced: readonly string[]) => void;
   /** The cluster's state has changed, so the console should refresh. */
   readonly onClusterNews: () => void;
+  /** The logins of these mailboxes must be deleted. */
+  readonly onErased: (erasures: readonly RecordedLogin[]) => void;
 }
 
 /** Requests from the service to a front end. */
@@ -61,6 +64,7 @@ export interface RoleRequests {
   readonly probe: DiskProbe;
   readonly lastLogins: (addresses: readonly string[]) => readonly (LastLogin | null)[];
   readonly recentLogins: (account: LoginAccount) => readonly LastLogin[];
+  readonly loginChanges: (cursor: LoginCursor | null) => LoginChanges;
   readonly openSessions: (guid: string) => readonly OpenSession[];
   readonly testAlert: () => Promise<TestAlertResults>;
   /** `to` is null for the operator's postmaster. False from a process that sends no alerts. Problem('AlertNotSent') */
@@ -71,9 +75,10 @@ export interface RoleRequests {
 
 /** Only a hub has a disk that clients wait for, and only the access process serves the console. */
 export interface RoleHandlers
-  extends Omit<RoleNotices, 'onClusterNews'>,
-    Pick<RoleRequests, 'report' | 'read' | 'lastLogins' | 'recentLogins' | 'openSessions'>,
+  extends Omit<RoleNotices, 'onClusterNews' | 'onErased'>,
+    Pick<RoleRequests, 'report' | 'read' | 'openSessions'>,
     Partial<Pick<RoleNotices & RoleRequests, 'onClusterNews' | 'probe' | 'testAlert' | 'mailReport'>> {
+  readonly logins: Pick<LoginTable, 'of' | 'recent' | 'changes' | 'merge'>;
   /** Called after the settings were read again. */
   readonly onSettings: () => Promise<void> | void;
   readonly stop: () => Promise<void>;
@@ -104,7 +109,7 @@ export function endWithService(logger: Logger, duties: RoleHandlers): void {
 }
 
 function serveRequests(duties: RoleHandlers): void {
-  const { report, read, lastLogins, recentLogins, probe, onHostsChanged, onAddresses, onClusterNews } = duties;
+  const { report, read, logins, probe, onHostsChanged, onAddresses, onClusterNews } = duties;
   const turns = new TurnWatch();
   new Rpc(new IpcChannel(process, 'service'), {
     clock: machineClock,
@@ -113,8 +118,9 @@ function serveRequests(duties: RoleHandlers): void {
       report: () => ({ ...report(), turns: turns.report() }),
       probe: async (recentMs) => probe?.(recentMs),
       read,
-      lastLogins,
-      recentLogins,
+      lastLogins: (names) => logins.of(names),
+      recentLogins: (account) => logins.recent(account),
+      loginChanges: (cursor) => logins.changes(cursor ?? undefined),
       openSessions: duties.openSessions,
       testAlert: async () => (await duties.testAlert?.()) ?? [],
       mailReport: async (to, text) => (await duties.mailReport?.(to, text)) ?? false,
@@ -123,7 +129,12 @@ function serveRequests(duties: RoleHandlers): void {
         await duties.onSettings();
       },
     }),
-    notices: noticesFor<RoleNotices>({ onHostsChanged, onAddresses, onClusterNews: () => onClusterNews?.() }),
+    notices: noticesFor<RoleNotices>({
+      onHostsChanged,
+      onAddresses,
+      onClusterNews: () => onClusterNews?.(),
+      onErased: (erasures) => void logins.merge(erasures),
+    }),
   });
 }
 

@@ -14,7 +14,6 @@ import { descriptionMethods, hostMethods } from '../../admin/host-methods.ts';
 import { ClusterWatch } from '../../admin/monitoring/cluster-watch.ts';
 import { DirectoryPlaces } from '../../admin/placement/directory-places.ts';
 import { openSessionsMethod } from '../../admin/recipients/access/session-methods.ts';
-import { lastLoginsMethod, recentLoginsMethod } from '../../admin/recipients/sign-in/login-methods.ts';
 import { handler } from '../../base/wire/method.ts';
 import { cachedAmong } from '../../directory/recipient-cache.ts';
 import { checkEtcd } from '../../integrations/etcd/check-etcd.ts';
@@ -31,7 +30,6 @@ import { jobHandlers } from '../jobs/job-handlers.ts';
 import { alertSenderOf } from '../monitoring/witness-alarm.ts';
 import { etcdWarnings } from '../register/etcd-warnings.ts';
 import { forcedQuorumHandlers } from '../register/forced-quorum.ts';
-import { trackingHandlers } from '../tracking/host-tracking.ts';
 import { archiveHandlers } from './archive-handlers.ts';
 import { handOffServer, handOffStorageGroup } from './hand-offs.ts';
 import type { HandlerParts } from './handler-parts.ts';
@@ -46,7 +44,7 @@ export function hostHandlers(parts: HandlerParts): readonly RequestHandler[] {
     ...storageHandlers(parts),
     ...archiveHandlers(parts),
     ...forcedQuorumHandlers(parts),
-    ...trackingHandlers(parts.dataFolder),
+    ...parts.tasks.records.handlers,
     ...parts.addresses.handlers(),
     ...parts.tasks.internet.handlers,
     ...parts.tasks.audit.handlers,
@@ -71,9 +69,7 @@ function statusHandlers(parts: HandlerParts): readonly RequestHandler[] {
     handler(hostMethods.condition, () => parts.conditions.own()),
     handler(hostMethods.probe, (storageGroups) => contexts.reports.localProbe(storageGroups)),
     describeHostHandler(parts),
-    handler(lastLoginsMethod, (addresses) => frontEnds.lastLogins(addresses)),
     handler(openSessionsMethod, ({ guid }) => frontEnds.openSessions(guid)),
-    handler(recentLoginsMethod, (account) => frontEnds.recentLogins(account)),
     handler(testAlertMethod, () => frontEnds.testAlert()),
     handler(testWitnessAlertMethod, () => parts.alarm.test()),
     handler(alertSenderMethod, async () => alertSenderOf(await parts.conditions.own())),

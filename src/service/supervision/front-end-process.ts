@@ -5,7 +5,7 @@
  */
 
 import type { FrontEndProbe, FrontEndReport, FrontEndTraffic } from '../../admin/context.ts';
-import type { LoginAccount } from '../../admin/recipients/sign-in/login-methods.ts';
+import { LAST_LOGINS_MS, type LoginAccount, type RecordedLogin } from '../../admin/recipients/sign-in/login-methods.ts';
 import { PROCESS_TICK_MS } from '../../base/async/ticks.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
 import { scaledMs } from '../../base/async/timeout-scale.ts';
@@ -18,6 +18,7 @@ import { Rpc } from '../../base/wire/rpc.ts';
 import { IpcChannel } from '../../platform/network/channels/ipc-channel.ts';
 import { roleMemory } from '../../platform/process/role-memory.ts';
 import type { ReadRequest, RoleNotices, RoleReport, RoleRequests } from '../../processes/common/lifeline.ts';
+import type { LoginCursor } from '../../processes/common/login-table.ts';
 import { addTraffic } from './merged-reports.ts';
 import { RoleProcess, type RoleProcessOptions } from './role-process.ts';
 
@@ -129,6 +130,14 @@ export class FrontEndProcess {
 
   recentLogins(account: LoginAccount, limitMs: number) {
     return this.#ask((calls) => calls.question('recentLogins', limitMs)(account));
+  }
+
+  loginChanges(cursor: LoginCursor | undefined) {
+    return this.#ask((calls) => calls.question('loginChanges', LAST_LOGINS_MS)(cursor ?? null));
+  }
+
+  forgetLogins(erasures: readonly RecordedLogin[]): void {
+    this.notify('onErased', erasures);
   }
 
   openSessions(guid: string, limitMs: number) {

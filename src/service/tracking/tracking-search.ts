@@ -1,5 +1,5 @@
 /**
- * Searches the tracking log of one host. An index would cost every delivery, and searches are rare, so the files are
+ * Searches the tracking logs on a host. An index would cost every delivery, and searches are rare, so the files are
  * scanned. Parsing each line would take several seconds for a million: a regular expression on the raw bytes finds the
  * lines that may match, and only these are parsed and compared exactly.
  */
@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventWithin } from '../../admin/hosting/confined-tracking.ts';
 import { type Condition, conditionsOf, withAddress } from '../../admin/mailflow/tracking-conditions.ts';
-import type { FoundEvents, LoggedEvent, TrackingQuery } from '../../admin/mailflow/tracking-methods.ts';
+import type { FoundEvent, FoundEvents, LoggedEvent, TrackingQuery } from '../../admin/mailflow/tracking-methods.ts';
 import { isMissing } from '../../base/problem.ts';
 import { domainsAt } from '../../mail/domains.ts';
 import { acceptedMsOf } from '../../mail/transit/tracking.ts';
@@ -17,15 +17,24 @@ import { trackingFiles, trackingLimits } from './tracking-files.ts';
 /** The offset of the time in a line, after `{"atMs":`. */
 const TIME_AT = 8;
 
+export interface SearchedLog {
+  readonly folder: string;
+  /** The host that has recorded the events. */
+  readonly host: string;
+}
+
 /** The newest `limit` events that match, newest first. */
-export async function searchTracking(folder: string, query: TrackingQuery): Promise<FoundEvents> {
+export async function searchTracking(logs: readonly SearchedLog[], query: TrackingQuery): Promise<FoundEvents> {
   const { startMs = 0, endMs = Number.POSITIVE_INFINITY, limit } = query;
   const conditions = conditionsWithin(query);
-  let found: readonly LoggedEvent[] = [];
-  for (const file of await trackingFiles(folder)) {
+  let found: readonly FoundEvent[] = [];
+  const listed = logs.map(async (log) => (await trackingFiles(log.folder)).map((file) => ({ ...file, ...log })));
+  for (const file of (await Promise.all(listed)).flat().sort((one, other) => other.lastMs - one.lastMs)) {
     const oldestMs = found[limit]?.atMs ?? startMs;
     if (file.lastMs < oldestMs || file.firstMs > endMs) continue;
-    const events = eventsIn(textOf(join(folder, file.name)), conditions, oldestMs, endMs).take(limit + 1);
+    const events = eventsIn(textOf(join(file.folder, file.name)), conditions, oldestMs, endMs)
+      .take(limit + 1)
+      .map(({ event, start }) => ({ ...event, host: file.host, place: `${file.name} ${start}` }));
     found = [...found, ...events].sort((one, other) => other.atMs - one.atMs).slice(0, limit + 1);
   }
   let leftBytes = trackingLimits.answerBytes;
@@ -56,7 +65,7 @@ function* eventsIn(text: string, conditions: readonly Condition[], oldestMs: num
     const line = text.slice(start, text.indexOf('\n', start));
     if (atMs > newestMs || !patterns.every((each) => each.test(line))) continue;
     const event = parsed(line);
-    if (event !== undefined && conditions.every(({ passes }) => passes(event))) yield event;
+    if (event !== undefined && conditions.every(({ passes }) => passes(event))) yield { event, start };
   }
 }
 

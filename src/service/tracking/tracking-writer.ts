@@ -1,8 +1,8 @@
 /**
  * Appends the events of one process to the tracking log of its host, in batches, on libuv's pool and without a sync.
- * A disk that is full or hangs costs events and never mail; the host's log says how many.
+ * A disk that is full or hangs costs events and never mail; the host's log says how many, and a note says when.
  */
-import { appendFile, mkdir } from 'node:fs/promises';
+import { appendFile, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -10,6 +10,7 @@ import { messageOf } from '../../base/problem.ts';
 import type { Track, TrackingEvent } from '../../mail/transit/tracking.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
 import { endOfDay, fileName, printEvent, trackingLimits } from './tracking-files.ts';
+import { lostNote, openNote } from './writer-notes.ts';
 
 export interface TrackingWriterOptions {
   readonly folder: string;
@@ -23,6 +24,8 @@ interface OpenFile {
   readonly firstMs: number;
   sizeBytes: number;
   waiting: string[];
+  /** The time of the first waiting event. */
+  waitingSinceMs: number;
 }
 
 export class TrackingWriter {
@@ -33,6 +36,9 @@ export class TrackingWriter {
   #setBacks = 0;
   #waitingBytes = 0;
   #lostEvents = 0;
+  /** The period of the lost events for which there is no note yet. */
+  #unnoted: { readonly startMs: number; readonly endMs: number } | undefined;
+  #openNote: string | undefined;
   #cancel: Cancel | undefined;
   #writing: Promise<void> | undefined;
 
@@ -70,22 +76,34 @@ export class TrackingWriter {
     this.#writing = this.#write().finally(() => {
       this.#writing = undefined;
       if (this.#unwritten.size > 0) this.#flushLater();
+      else if (this.#unnoted !== undefined) this.#flushLater(trackingLimits.writerLagMs);
     });
     await this.#writing;
+  }
+
+  /** Flushes, and tells the service that this process has not crashed. */
+  async close(): Promise<void> {
+    await this.flush();
+    const note = this.#openNote;
+    if (note === undefined || this.#unnoted !== undefined) return;
+    this.#openNote = undefined;
+    await rm(join(this.#options.folder, note), { force: true }).catch((error: unknown) =>
+      this.#lose(0, messageOf(error)),
+    );
   }
 
   #add(atMs: number, line: string): void {
     if (this.#waitingBytes > trackingLimits.waitingBytes) return this.#lose(1, 'the disk does not keep up');
     const file = this.#fileFor(atMs);
-    file.waiting.push(line);
+    if (file.waiting.push(line) === 1) file.waitingSinceMs = atMs;
     file.sizeBytes += line.length;
     this.#waitingBytes += line.length;
     this.#unwritten.add(file);
     if (this.#writing === undefined) this.#flushLater();
   }
 
-  #flushLater(): void {
-    this.#cancel ??= this.#options.clock.after(trackingLimits.flushMs, () => void this.flush());
+  #flushLater(delayMs = trackingLimits.flushMs): void {
+    this.#cancel ??= this.#options.clock.after(delayMs, () => void this.flush());
   }
 
   /** Times never decrease within a file. After the clock was set back, a new file begins under a new writer name. */
@@ -95,7 +113,8 @@ export class TrackingWriter {
     this.#lastMs = atMs;
     if (!isInOrder) this.#setBacks += 1;
     if (file && isInOrder && file.sizeBytes < trackingLimits.fileBytes && atMs < endOfDay(file.firstMs)) return file;
-    this.#file = { name: fileName(atMs, `${process.pid}-${this.#setBacks}`), firstMs: atMs, sizeBytes: 0, waiting: [] };
+    const name = fileName(atMs, `${process.pid}-${this.#setBacks}`);
+    this.#file = { name, firstMs: atMs, sizeBytes: 0, waiting: [], waitingSinceMs: atMs };
     return this.#file;
   }
 
@@ -103,18 +122,33 @@ export class TrackingWriter {
     // Iterate over a copy, so that files that get events meanwhile wait for the next batch.
     for (const file of this.#unwritten.values().toArray()) {
       this.#unwritten.delete(file);
-      const lines = file.waiting.splice(0);
+      const [lines, sinceMs] = [file.waiting.splice(0), file.waitingSinceMs];
       const text = lines.join('');
       try {
+        if (this.#openNote === undefined) this.#openNote = await this.#leaveNote(openNote(sinceMs));
         await this.#append(file.name, text, file.sizeBytes === text.length);
         this.#tellLoss();
       } catch (error) {
         // Start a new file, because a partly written line would corrupt the next one.
         this.#file = undefined;
-        this.#lose(lines.length, messageOf(error));
+        this.#lose(lines.length, messageOf(error), sinceMs);
       }
       this.#waitingBytes -= text.length;
     }
+    await this.#noteLoss();
+  }
+
+  /** A failure has been logged with the loss, and the note is tried again. */
+  async #noteLoss(): Promise<void> {
+    const lost = this.#unnoted;
+    if (lost === undefined) return;
+    const note = await this.#leaveNote(lostNote(lost.startMs, lost.endMs)).catch(() => undefined);
+    if (note !== undefined && this.#unnoted === lost) this.#unnoted = undefined;
+  }
+
+  async #leaveNote(name: string): Promise<string> {
+    await this.#append(name, '', true);
+    return name;
   }
 
   async #append(name: string, text: string, isNew: boolean): Promise<void> {
@@ -123,7 +157,10 @@ export class TrackingWriter {
     await appendFile(join(folder, name), text, { mode: 0o600 });
   }
 
-  #lose(events: number, reason: string): void {
+  #lose(events: number, reason: string, sinceMs?: number): void {
+    const endMs = Math.floor(this.#options.clock.wallMs());
+    this.#unnoted = { startMs: Math.min(sinceMs ?? endMs, this.#unnoted?.startMs ?? endMs), endMs };
+    if (this.#writing === undefined) this.#flushLater();
     if (this.#lostEvents === 0) this.#options.logger.warn({ reason }, 'the tracking log cannot be written');
     this.#lostEvents += events;
   }

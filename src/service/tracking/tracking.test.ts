@@ -28,7 +28,7 @@ function newLog(t: TestContext) {
   };
   const search = async (query: Partial<TrackingQuery> = {}) => {
     await writer.flush();
-    return await searchTracking(folder, { limit: 1_000, ...query });
+    return await searchTracking([{ folder, host: 'hub1' }], { limit: 1_000, ...query });
   };
   const ids = async (query?: Partial<TrackingQuery>) => (await search(query)).events.map(({ id }) => id).join(' ');
   return { folder, clock, warnings, settings, track, search, ids };

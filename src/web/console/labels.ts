@@ -46,6 +46,7 @@ const labels: Readonly<Record<string, string>> = {
   ItemCount: 'Messages',
   InFolderList: 'In folder list',
   Keep: 'Retention',
+  LastDelegateLogonTime: 'Last login by a delegate',
   LastLoggedOnUserAccount: 'Last login by',
   LastLogonAppPassword: 'Last login with app password',
   LastLogonAddress: 'Last login from',

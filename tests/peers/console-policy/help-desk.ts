@@ -145,7 +145,8 @@ async function serveLeaver(page: Page, demo: Demo): Promise<void> {
   await imap(demo, `${ANNA}/${BO}`);
   await demo.cmdlet('Set-Mailbox', { Identity: BO, Type: 'Shared', AccountDisabled: true });
   await open(page, demo, `mailboxes/${BO}`);
-  await page.getByText(` by ${ANNA} from `).waitFor();
+  await page.getByText('Last login by a delegate').waitFor();
+  await page.getByText(new RegExp(`\\d.* by ${ANNA}$`)).waitFor();
   await page.getByText('The account is locked, and sends no automatic replies').waitFor();
   await demo.cmdlet('Set-Mailbox', { Identity: BO, AccountDisabled: false });
   await press(page, /^Edit automatic replies/);

@@ -252,7 +252,7 @@ test('transport: defaults of 2007; set, warned of when one message would push al
   const named = { SignedAddresses: [], InternalSMTPServers: [] };
   const times = { DelayNotificationTimeout: null, MessageExpirationTimeout: null, ...connections, ...spam, ...named };
   Object.assign(times, { ExternalRecipientsPerHour: null, ExternalRecipientsPerDay: null });
-  Object.assign(times, { MessageTrackingLogMaxAge: '30.00:00:00', MessageTrackingLogMaxDirectorySize: '1GB' });
+  Object.assign(times, { MessageTrackingLogMaxAge: '30.00:00:00', MessageTrackingLogMaxDirectorySize: '2GB' });
   Object.assign(times, { MessageTrackingLogSubjectLoggingEnabled: true });
   Object.assign(times, {
     JunkDmarcFailures: true,

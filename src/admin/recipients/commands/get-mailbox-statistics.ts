@@ -13,8 +13,8 @@ import { flag, name, resultSize } from '../../parameters/schemas.ts';
 import { firstOf } from '../../truncated-list.ts';
 import { mailboxColumns, mailboxRow } from '../mailbox-rows.ts';
 import { type FoundMailbox, findMailbox, mailboxesCalled, mailboxesIn, mailboxNamesIn } from '../mailboxes.ts';
-import type { LastLogin } from '../sign-in/login-methods.ts';
-import { lastLogins } from '../statistics/last-logins.ts';
+import { latestLogin } from '../sign-in/login-methods.ts';
+import { type LastLogins, lastLogins } from '../statistics/last-logins.ts';
 import {
   applyView,
   DEFAULT_INACTIVE_DAYS,
@@ -36,7 +36,7 @@ export const getMailboxStatistics = declareCommand({
   name: 'Get-MailboxStatistics',
   synopsis: 'Shows the size, quota and last login of users.',
   description:
-    'Lists mailboxes, by name unless -SortBy is given. The filter and the order apply to all mailboxes, before -Skip and -ResultSize. The last login is by any protocol on any reachable host; each host records its own.',
+    "Lists mailboxes, by name unless -SortBy is given. The filter and the order apply to all mailboxes, before -Skip and -ResultSize. The last login is the owner's own, by any protocol on any host.",
   parameters: () =>
     z.strictObject({
       Identity: name('The address, alias, display name or GUID of one mailbox.').optional(),
@@ -64,18 +64,20 @@ export const getMailboxStatistics = declareCommand({
     ...shared,
     { name: 'TotalItemBytes', type: 'number', description: 'TotalItemSize as a number.' },
     { name: 'QuotaBytes', type: 'number', description: 'ProhibitSendReceiveQuota as a number; null: unlimited.' },
-    { name: 'LastLogonTime', type: 'time', description: 'The last successful login; null if none is known.' },
+    { name: 'LastLogonTime', type: 'time', description: "The owner's last successful login; null if none is known." },
     { name: 'LastLogonAddress', type: 'text', description: 'The IP address of that client.' },
     {
       name: 'LastLoggedOnUserAccount',
       type: 'text',
-      description: 'Who logged in: the owner, or a user with full access.',
+      description: 'Who logged in last: the owner, or a delegate.',
     },
     {
       name: 'LastLogonAppPassword',
       type: 'text',
       description: "The name of the owner's app password, if one was used.",
     },
+    { name: 'LastDelegateLogonTime', type: 'time', description: "A delegate's last login to this mailbox." },
+    { name: 'LastDelegate', type: 'text', description: 'The address of that delegate.' },
     { name: 'ResultCount', type: 'number', description: 'How many mailboxes match, regardless of paging.' },
     ...mailboxColumns.filter((column) => column.name === 'Guid'),
     { name: 'Status', type: 'text', description: 'Active, Shared, NearlyFull, Full or Locked: the last that applies.' },
@@ -99,7 +101,7 @@ export const getMailboxStatistics = declareCommand({
     const page = isFew ? await described(context, first) : first;
     const logins = known ?? (await lastLogins(context, page));
     return page.map((each) => ({
-      ...rowOf(each, logins.byGuid.get(each.mailbox.guid) ?? null),
+      ...rowOf(each, logins),
       ResultCount: found.length,
       Guid: each.mailbox.guid,
       Status: statusOf(each.mailbox),
@@ -116,7 +118,9 @@ async function described(context: AdminContext, page: readonly FoundMailbox[]): 
   return page.flatMap(({ mailbox }) => byGuid.get(mailbox.guid) ?? []);
 }
 
-function rowOf({ group, mailbox }: FoundMailbox, login: LastLogin | null): Row {
+function rowOf({ group, mailbox }: FoundMailbox, logins: LastLogins): Row {
+  const [login, delegated] = [logins.byGuid.get(mailbox.guid), logins.delegatesByGuid.get(mailbox.guid)];
+  const last = latestLogin([login, delegated]);
   const row = mailboxRow(group, mailbox);
   const { usedBytes = null, storageBytes = UNLIMITED } = mailbox.quota ?? {};
   return {
@@ -125,7 +129,9 @@ function rowOf({ group, mailbox }: FoundMailbox, login: LastLogin | null): Row {
     QuotaBytes: storageBytes === UNLIMITED ? null : storageBytes,
     LastLogonTime: isoTime(login?.atMs ?? null),
     LastLogonAddress: login?.from ?? null,
-    LastLoggedOnUserAccount: login && (login.delegate ?? mailbox.address),
+    LastLoggedOnUserAccount: last && (last.delegate ?? mailbox.address),
     LastLogonAppPassword: login?.appPassword ?? null,
+    LastDelegateLogonTime: isoTime(delegated?.atMs ?? null),
+    LastDelegate: delegated?.delegate ?? null,
   };
 }

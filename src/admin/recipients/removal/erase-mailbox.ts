@@ -1,6 +1,6 @@
 /** Remove-Mailbox -Permanent: finds every storage group that has, or has had, the mailbox, and erases it there. */
 import * as v from 'valibot';
-import { Problem } from '../../../base/problem.ts';
+import { ignoreProblem, Problem } from '../../../base/problem.ts';
 import { mailboxGuid } from '../../../copy-api/copy-protocol.ts';
 import { retentionMethods } from '../../../copy-api/mailboxes/retention-methods.ts';
 import { foldedName } from '../../../copy-api/recipients/mailbox-names.ts';
@@ -9,6 +9,7 @@ import { askEach, listAll } from '../../each-storage-group.ts';
 import { isoTime, type StorageGroup, storageGroupsOf } from '../../objects.ts';
 import { removedMailboxesIn } from '../mailbox-requests.ts';
 import { mailboxesCalled, noMailbox, selectNamed } from '../mailboxes.ts';
+import { forgetLoginsMethod } from '../sign-in/login-methods.ts';
 
 /** A name must mean exactly one mailbox, whether in use or removed. Problem('MailboxNotFound' | 'ParameterInvalid') */
 export async function guidToErase(context: AdminContext, identity: string): Promise<string> {
@@ -55,6 +56,19 @@ export async function eraseMailbox(context: AdminContext, guid: string): Promise
     (['moving', 'purged', 'rights'] as const).flatMap((presence) => left.get(presence) ?? []),
     false,
   );
+  await forgetLogins(context, guid);
+}
+
+/** One host is enough, because it passes the erasure on like a login. */
+async function forgetLogins(context: AdminContext, guid: string): Promise<void> {
+  const hosts = (await context.hostReports()).filter(({ reachable }) => reachable);
+  const asked = hosts.map(({ host }) =>
+    context.askHost(host, forgetLoginsMethod, { guid }).then(() => true, ignoreProblem),
+  );
+  if (!(await Promise.all(asked)).includes(true))
+    context.reportProgress(
+      `Warning: no host could erase its last logins. Run Remove-Mailbox ${guid} -Permanent again.`,
+    );
 }
 
 /** For a restore that has copied the mail of mailbox `guid` into `target`. */

@@ -1,5 +1,6 @@
-/** The RPC methods that report when accounts last logged in at a host's front ends. */
+/** The RPC methods that report and copy when accounts last logged in. */
 import * as v from 'valibot';
+import { neededLevel } from '../../../base/format-levels.ts';
 import { commandHosts } from '../../../base/wire/callers.ts';
 import { type Checked, defineMethod } from '../../../base/wire/method.ts';
 import { count, list, text } from '../../../base/wire/schemas.ts';
@@ -22,16 +23,41 @@ const loginSchema = v.object({
 });
 export type LastLogin = Checked<typeof loginSchema>;
 
+export const recordedLoginSchema = v.object({
+  ...loginSchema.entries,
+  address: v.string(),
+  /** Not a login: the mailbox was erased, and its logins up to this time are deleted. */
+  isErasure: v.optional(v.literal(true)),
+});
+export type RecordedLogin = Checked<typeof recordedLoginSchema>;
+
 /** The timeout with which a host queries each of its front ends. */
 export const LAST_LOGINS_MS = 1_000;
 
-/** Takes GUIDs and addresses, and responds in their order. */
+/** Appended to a GUID, it asks for the last login of a delegate to that mailbox. */
+export const DELEGATE_SUFFIX = ' delegate';
+
+/**
+ * Takes GUIDs and addresses, and responds in their order with the owners' own last logins. The last release responds
+ * with a delegate's if that is later.
+ */
 export const lastLoginsMethod = defineMethod('last-logins', {
   callers: commandHosts,
   timeoutMs: 2 * LAST_LOGINS_MS,
   request: v.array(v.string()),
   response: v.array(v.nullable(loginSchema)),
 });
+
+const copying = { callers: commandHosts, timeoutMs: 5_000, level: neededLevel.trackingCopies };
+
+/** Responds with an id that changes when the host restarts. */
+export const keepLoginsMethod = defineMethod('keep-logins', {
+  ...copying,
+  request: v.array(recordedLoginSchema),
+  response: v.string(),
+});
+
+export const forgetLoginsMethod = defineMethod('forget-logins', { ...copying, request: v.object({ guid: text(64) }) });
 
 const accountSchema = v.object({ guid: text(64), addresses: list(v.string(), adminLimits.addressesOfMailbox) });
 export type LoginAccount = Checked<typeof accountSchema>;
@@ -46,15 +72,19 @@ export const recentLoginsMethod = defineMethod('recent-logins', {
   response: v.array(loginSchema),
 });
 
-/** Newest first. Of logins that differ only in their time, the last is kept, because a phone logs in every minute. */
+export function isSameKind(one: LastLogin, other: LastLogin): boolean {
+  return (['from', 'protocol', 'delegate', 'appPassword', 'passkey'] as const).every((key) => one[key] === other[key]);
+}
+
+/**
+ * Newest first. Of logins that differ only in their time, the last is kept, because a phone logs in every minute.
+ * Delegates never displace the owner's last login.
+ */
 export function recentLogins<T extends LastLogin>(logins: readonly T[]): readonly T[] {
-  const kindOf = ({ from, protocol, delegate, appPassword, passkey }: LastLogin): string =>
-    JSON.stringify([from, protocol, delegate, appPassword, passkey]);
-  const kinds = Map.groupBy(
-    logins.toSorted((one, other) => other.atMs - one.atMs),
-    kindOf,
-  );
-  return [...kinds.values()].flatMap(([last]) => last ?? []).slice(0, RECENT_LOGINS);
+  const sorted = logins.toSorted((one, other) => other.atMs - one.atMs);
+  const latest = sorted.filter((login) => sorted.find((each) => isSameKind(each, login)) === login);
+  const own = latest.findIndex(({ delegate }) => delegate === undefined);
+  return latest.filter((_, index) => index === own || index < RECENT_LOGINS - Number(own >= RECENT_LOGINS));
 }
 
 export function latestLogin(logins: readonly (LastLogin | null | undefined)[]): LastLogin | null {

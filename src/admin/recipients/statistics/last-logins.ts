@@ -1,14 +1,17 @@
-/** Collects the last login of each mailbox from the hosts, each of which records its own. */
+/** Collects the last login of each mailbox from the hosts. Each has its own, and those of the others a moment later. */
+import { commandHosts } from '../../../base/wire/callers.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
 import type { AdminContext } from '../../context.ts';
-import { askEachHost, reachableWith } from '../../each-host.ts';
+import { askEachHost } from '../../each-host.ts';
 import { addressesOf, type FoundMailbox, type ListedMailbox } from '../mailboxes.ts';
-import { type LastLogin, lastLoginsMethod, latestLogin } from '../sign-in/login-methods.ts';
+import { DELEGATE_SUFFIX, type LastLogin, lastLoginsMethod, latestLogin } from '../sign-in/login-methods.ts';
 
 const ROLES = ['hub', 'access'];
 
 export interface LastLogins {
+  /** The owner's own last login. */
   readonly byGuid: ReadonlyMap<string, LastLogin | null>;
+  readonly delegatesByGuid: ReadonlyMap<string, LastLogin | null>;
   /** The hosts that have answered for all of the mailboxes. */
   readonly hosts: readonly string[];
 }
@@ -16,7 +19,8 @@ export interface LastLogins {
 /** Asks in batches, because a front end serves no client while it answers. A host that fails is not asked again. */
 export async function lastLogins(context: AdminContext, found: readonly FoundMailbox[]): Promise<LastLogins> {
   const byGuid = new Map<string, LastLogin | null>();
-  let asked = await reachableWith(context, ROLES, 'the logins');
+  const delegatesByGuid = new Map<string, LastLogin | null>();
+  let asked = await hostsWithLogins(context);
   for (let from = 0; from < found.length; from += directoryLimits.mailboxesAPage) {
     const batch = found.slice(from, from + directoryLimits.mailboxesAPage).map(({ mailbox }) => mailbox);
     const names = batch.flatMap(namesOf);
@@ -25,11 +29,28 @@ export async function lastLogins(context: AdminContext, found: readonly FoundMai
     const responses = [...byHost.values()];
     const byName = new Map(names.map((name, index) => [name, responses.flatMap((all) => all[index] ?? [])]));
     for (const mailbox of batch) {
-      const logins = namesOf(mailbox).flatMap((name) => byName.get(name) ?? []);
-      byGuid.set(mailbox.guid, latestLogin(logins.filter((login) => isLoginOf(mailbox, login))));
+      const logins = namesOf(mailbox)
+        .flatMap((name) => byName.get(name) ?? [])
+        .filter((login) => isLoginOf(mailbox, login));
+      byGuid.set(mailbox.guid, latestLogin(logins.filter(({ delegate }) => delegate === undefined)));
+      delegatesByGuid.set(mailbox.guid, latestLogin(logins.filter(({ delegate }) => delegate !== undefined)));
     }
   }
-  return { byGuid, hosts: asked.hosts };
+  return { byGuid, delegatesByGuid, hosts: asked.hosts };
+}
+
+/** A node without front ends has only copies, so it is not missed while it is down. */
+async function hostsWithLogins(context: AdminContext): Promise<{ hosts: readonly string[]; what: string }> {
+  const reports = (await context.hostReports()).filter(({ roles }) =>
+    commandHosts.some((role) => roles.includes(role)),
+  );
+  const what = 'the latest logins';
+  for (const { host, reachable, roles } of reports)
+    if (!reachable && roles.some((role) => ROLES.includes(role)))
+      context.reportProgress(
+        `Not shown: any logins at ${host} that were not copied yet, because that host does not answer.`,
+      );
+  return { hosts: reports.flatMap(({ host, reachable }) => (reachable ? host : [])), what };
 }
 
 export async function lacksHost(context: AdminContext, { hosts }: LastLogins): Promise<boolean> {
@@ -38,7 +59,7 @@ export async function lacksHost(context: AdminContext, { hosts }: LastLogins): P
 }
 
 function namesOf(mailbox: ListedMailbox): readonly string[] {
-  return [mailbox.guid, ...addressesOf(mailbox)];
+  return [mailbox.guid, mailbox.guid + DELEGATE_SUFFIX, ...addressesOf(mailbox)];
 }
 
 /** An old record of a login has no GUID. If it is older than the mailbox, it is an earlier owner's. */

@@ -1,16 +1,16 @@
 /** Get-MessageTrackingLog: what became of a message. */
 
 import { z } from 'zod';
-import { commandHosts } from '../../../base/wire/callers.ts';
 import { acceptedMsOf, trackingKinds } from '../../../mail/transit/tracking.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { askEachHost, reachableWith } from '../../each-host.ts';
 import { eventsWithin } from '../../hosting/confined-tracking.ts';
 import { addedTimes } from '../../hosting/domain-owners.ts';
 import { adminLimits } from '../../limits.ts';
 import { findMessages, type TrackingLogs } from '../../mailflow/tracked-messages.ts';
-import { type LoggedEvent, type TrackingQuery, trackingMethods } from '../../mailflow/tracking-methods.ts';
+import { unreadPeriods } from '../../mailflow/tracking-gaps.ts';
+import { type HostEvent, TrackingHosts } from '../../mailflow/tracking-hosts.ts';
+import type { TrackingQuery } from '../../mailflow/tracking-methods.ts';
 import { isoTime } from '../../objects.ts';
 import { lineOfText, name } from '../../parameters/schemas.ts';
 import { logResultSize, olderNotShown, periodBound, periodOf } from '../../parameters/search-parameters.ts';
@@ -22,13 +22,11 @@ const address = lineOfText(adminLimits.addressCharacters).regex(
   'an address is expected, or @domain for all addresses of a domain',
 );
 
-type HostEvent = LoggedEvent & { readonly host: string };
-
 export const getMessageTrackingLog = declareCommand({
   name: 'Get-MessageTrackingLog',
   synopsis: 'Shows what happened to messages: received, rejected, spam, delivered, sent or bounced.',
   description:
-    'Finds the messages that match all parameters and shows every event of these, from all hosts, oldest first. A host that is unreachable is named in a warning. Set-TransportConfig sets how long events are kept.',
+    'Finds the messages that match all parameters and shows every event of these, from all hosts, oldest first. The events of a host that is down or evicted come from a copy. A warning names each period that could not be read. Set-TransportConfig sets how long events are kept.',
   parameters: () =>
     z.strictObject({
       Sender: address.describe('The envelope sender, @domain, or <> for bounces.').optional(),
@@ -81,27 +79,27 @@ export const getMessageTrackingLog = declareCommand({
     const sender = given.Sender === undefined ? undefined : searchedAddress(given.Sender);
     const wanted = { sender, recipients: given.Recipients?.map(searchedAddress), messageId, subject };
     const { domains } = context.caller;
-    let asked = await reachableWith(context, commandHosts, 'the tracking log');
+    const hosts = new TrackingHosts(context, await context.hostReports());
     const { addedMs } = domains === undefined ? {} : addedTimes(await context.register(), domains);
     const logs: TrackingLogs<HostEvent> = {
-      search: async (query) => {
-        const found = await search(context, asked, query);
-        asked = found.asked;
-        return found;
-      },
+      search: (query) => hosts.search(query),
       confine: domains && ((all) => eventsWithin(domains, all, addedMs)),
     };
-    const { events, isCut } = await withGroupMail(context, logs, {
-      ...wanted,
-      ...periodOf(given.Start, given.End),
-      kind,
-      limit,
-    });
+    const period = periodOf(given.Start, given.End);
+    const { events, isCut } = await withGroupMail(context, logs, { ...wanted, ...period, kind, limit });
+    for (const warning of unreadPeriods(hosts, periodShown(period, events))) context.reportProgress(warning);
     const rows = rowsOf(events.toReversed()).filter((row) => kind === undefined || row['EventId'] === kind);
     if (isCut || rows.length > limit) context.reportProgress(olderNotShown(limit));
     return rows.slice(-limit);
   },
 });
+
+/** A message that was found is shown with all its events, also those outside the period. */
+function periodShown(period: { startMs?: number; endMs?: number }, events: readonly HostEvent[]) {
+  if (events.length === 0) return period;
+  if (period.startMs === undefined) return {};
+  return { startMs: events.reduce((firstMs, { atMs }) => Math.min(firstMs, atMs), period.startMs) };
+}
 
 /** These stop a message before a group is expanded, so their events name no member. */
 const BEFORE_EXPANSION = ['QUARANTINE', 'REJECT'] as const;
@@ -127,16 +125,6 @@ function searchedAddress(given: string): string {
   return plainAddress(given)
     .replace(/^<(.*)>$/, '$1')
     .replace(/^\*@/, '@');
-}
-
-/** Returns the events newest first. `asked` in the result lists the hosts that have responded. */
-async function search(context: AdminContext, asked: Awaited<ReturnType<typeof reachableWith>>, query: TrackingQuery) {
-  const responses = await askEachHost(context, asked, trackingMethods.search, query);
-  const events = [...responses]
-    .flatMap(([host, response]) => response.events.map((event): HostEvent => ({ ...event, host })))
-    .sort((one, other) => other.atMs - one.atMs);
-  const isCut = events.length > query.limit || responses.values().some((response) => response.isCut);
-  return { events: events.slice(0, query.limit), isCut, asked: { ...asked, hosts: [...responses.keys()] } };
 }
 
 /**

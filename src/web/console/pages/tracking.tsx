@@ -29,6 +29,7 @@ const log: LogSpec = {
 };
 
 const NAMED_RECIPIENTS = 3;
+const ISO_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 const details = { Detail: '', Folder: 'Folder: ', Verdict: 'Checks: ', Login: 'Login: ', ClientIp: 'Client: ' };
 
 export function TrackingPage(props: PageProps) {
@@ -54,6 +55,11 @@ function Messages({ answer }: { answer: CommandResult }) {
   const [turned, setTurned] = useState({ answer, page: 0 });
   const page = turned.answer === answer ? turned.page : 0;
   const messages = messagesIn(answer.rows);
+  const warnings = (answer.warnings ?? []).map((line) => line.replace(ISO_TIME, (time) => shownValue(time, 'time')));
+  const none =
+    warnings.length === 0
+      ? 'No messages match this filter.'
+      : 'No messages match in the part of the log that could be read.';
   return (
     <>
       {messages.length > 0 && (
@@ -62,8 +68,8 @@ function Messages({ answer }: { answer: CommandResult }) {
           <ExportButton command={log.command} read={() => Promise.resolve({ rows: answer.rows })} />
         </div>
       )}
-      <Warnings lines={answer.warnings} />
-      {messages.length === 0 && <p class="empty">No messages match this filter.</p>}
+      <Warnings lines={warnings} />
+      {messages.length === 0 && <p class="empty">{none}</p>}
       {messages.slice(page * PAGE_ROWS, (page + 1) * PAGE_ROWS).map((message) => (
         <Message key={message.key} message={message} isOpen={messages.length === 1} />
       ))}

@@ -8,7 +8,7 @@ import { sentence } from '../format.ts';
 import { shownValue, textOf } from '../labels.ts';
 import { FormLink } from '../parts/advice.tsx';
 import { List } from '../parts/list.tsx';
-import { Loaded } from '../parts/notices.tsx';
+import { Loaded, Warnings } from '../parts/notices.tsx';
 import { type PageProps, RecipientContext, SettingsPanel, TaskButton } from '../parts/page.tsx';
 import { useQuery } from '../query.ts';
 import { addressOf } from '../route.ts';
@@ -96,12 +96,14 @@ function Account({ user }: { user: Row }) {
   const { answer, fault, isLoading } = useQuery('Get-MailboxStatistics', { Identity: user['Identity'] });
   const statistics = answer?.rows[0];
   const from = textOf(statistics?.['LastLogonAddress']);
+  const delegate = textOf(statistics?.['LastDelegate']);
   const storageGroup = textOf(user['StorageGroup']);
   const scheme = textOf(user['ImportedPasswordScheme']);
   const hasStorage = mayRun(useSession(), 'Get-StorageGroup');
   return (
     <Panel title="Account" actions={<TaskButton task={renameUser(user)} kind="small" />}>
       <Fault text={fault} />
+      <Warnings lines={answer?.warnings} />
       <Facts
         facts={{
           'Display name': textOf(user['DisplayName']),
@@ -111,6 +113,9 @@ function Account({ user }: { user: Row }) {
           Size: statistics ? <Usage user={statistics} /> : isLoading && 'Loading…',
           Messages: textOf(user['ItemCount']),
           'Last login': statistics && `${lastLogin(statistics)}${from && ` from ${from}`}`,
+          ...(delegate !== '' && {
+            'Last login by a delegate': `${shownValue(statistics?.['LastDelegateLogonTime'], 'time')} by ${delegate}`,
+          }),
           ...(hasStorage && { 'Storage group': <a href={addressOf('storage', storageGroup)}>{storageGroup}</a> }),
           Created: shownValue(user['WhenCreated'], 'time'),
         }}

@@ -80,9 +80,7 @@ export function UsersPage(props: PageProps) {
 }
 
 export function lastLogin(user: Row): string {
-  const [time, by] = [shownValue(user['LastLogonTime'], 'time'), textOf(user['LastLoggedOnUserAccount'])];
-  if (time === '') return 'None recorded';
-  return by === '' || by === user['PrimarySmtpAddress'] ? time : `${time} by ${by}`;
+  return shownValue(user['LastLogonTime'], 'time') || 'None recorded';
 }
 
 /** `user`: a row of Get-MailboxStatistics. */
