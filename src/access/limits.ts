@@ -203,16 +203,6 @@ export const remoteLimits = {
   pieceBytes: 256 * KIB,
 };
 
-/** Spam filter training, in each copy's process. */
-export const trainingLimits = {
-  /** Queued messages, in total and per mailbox: a user who moves a whole archive must not fill the queue. */
-  waiting: 2_000,
-  waitingOfMailbox: 200,
-  timeoutMs: 30_000,
-  maxResponseBytes: 64 * KIB,
-  reasonCharacters: 200,
-};
-
 /** For POP3 and ManageSieve sessions. */
 export const dialogueLimits = {
   /** Consecutive invalid commands. */

@@ -4,7 +4,6 @@
  * commands and the pure functions of cluster/ interpret them. Points in time are milliseconds since 1970.
  */
 
-import type { TrainingCounts } from '../access/spam-trainer.ts';
 import type { TurnTimes } from '../base/async/turns.ts';
 import type { Method } from '../base/wire/method.ts';
 import type { AwaitedShare } from '../cluster/addresses/address-manager.ts';
@@ -26,6 +25,7 @@ import type { LogMarks } from '../replication/maintenance/log-marks.ts';
 import type { QuarantineFacts } from '../replication/passive/quarantine.ts';
 import type { SeedReport } from '../replication/seeding/seed-progress.ts';
 import type { FileAlertSettings } from '../settings/alert-settings.ts';
+import type { TrainingReport } from '../transport/filter/spam-trainer.ts';
 import type { SpamFilterReport } from '../transport/reception/spam-filter.ts';
 import type { DescriptionReport } from './archive/description-status.ts';
 import type { InternetProbes } from './internet/internet-probes.ts';
@@ -63,8 +63,6 @@ export interface CopyReport {
   readonly upkeep?: HousekeepingReport | null;
   /** Event loop latency of the copy's process. */
   readonly turns?: TurnTimes | null;
-  /** Messages that the copy's process submitted to train the spam filter. */
-  readonly lessons?: TrainingCounts | null;
   /** Why the copy is not activated although no other is active, according to its host. */
   readonly waitReason?: string;
 }
@@ -196,6 +194,7 @@ export interface FrontEndReport {
   /** Problems with individual LDAP entries. */
   readonly entryFault?: string | null;
   readonly spamFilter?: SpamFilterReport | undefined;
+  readonly spamTraining?: TrainingReport | undefined;
 }
 
 /** The alerts of a witness without an access process. */

@@ -60,6 +60,12 @@ export const neededLevel = {
   // Copies of the [tracking log](docs/operations/message-tracking.md#copies) and of the last logins on other hosts.
   // Below: each host has only its own, and a search says so when a host is missing.
   trackingCopies: 10,
+  // The [lessons for the spam filter](docs/guide/spam-and-viruses.md#train-the-filter), and the hubs' requests for
+  // them. Below: what users file while an updated copy is active does not train the filter.
+  spamLessons: 10,
+  // The request by which a hub uses [another hub's filter](docs/guide/spam-and-viruses.md#when-the-filter-fails).
+  // Below: a hub of the last release neither scans for others nor asks them.
+  filterRelay: 10,
   // The restore of one folder from a backup. Below: `Restore-Mailbox -Folder` is refused.
   folderRestore: 10,
   // Phones, titles and photos in the [global address list](docs/guide/staff-directory.md). Below: `Set-User` and

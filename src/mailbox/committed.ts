@@ -26,6 +26,7 @@ export type CopyStore = Pick<
   | 'outbox'
   | 'submissions'
   | 'spamQuarantine'
+  | 'spamLessons'
   | 'collections'
   | 'deletedItems'
   | 'departing'

@@ -55,6 +55,7 @@ import { searchHandlers } from './handlers/search-handlers.ts';
 import { settingsHandlers } from './handlers/settings-handlers.ts';
 import { sharingHandlers } from './handlers/sharing-handlers.ts';
 import { signInHandlers } from './handlers/sign-in/sign-in-handlers.ts';
+import { lessonHandlers } from './lesson-handlers.ts';
 import { LoginRelay } from './login-relay.ts';
 import { OutgoingWork } from './outbox/outgoing-work.ts';
 import { RedirectReview } from './redirect-review.ts';
@@ -116,6 +117,7 @@ export const copyHandlers: readonly CopyHandler[] = [
   ...outboxHandlers,
   ...submissionHandlers,
   ...quarantineHandlers,
+  ...lessonHandlers,
   ...settingsHandlers,
 ];
 

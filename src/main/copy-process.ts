@@ -6,7 +6,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { allSessions } from '../access/all-sessions.ts';
-import { type SpamController, SpamTrainer } from '../access/spam-trainer.ts';
 import { AssembledCopy, type AssemblyOptions } from '../assembly/assembled-copy.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf, Problem } from '../base/problem.ts';
@@ -19,12 +18,10 @@ import { JmapService } from '../jmap/jmap-service.ts';
 import { AttachmentReader } from '../mailbox/search/attachment-reader.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
-import { openSetting } from '../platform/config/sealed-setting.ts';
 import { secretsKeysReader } from '../platform/config/secrets-key.ts';
 import { CopyFolder } from '../platform/disk/copy-folder.ts';
 import { markShared } from '../platform/disk/database/database-location.ts';
 import { tempFilesIn } from '../platform/disk/temp-file.ts';
-import { webRequest } from '../platform/http-client/web-request.ts';
 import { IpcChannel } from '../platform/network/channels/ipc-channel.ts';
 import { LocalSockets } from '../platform/network/channels/local-sockets.ts';
 import { receiveSockets } from '../platform/network/channels/socket-pipe.ts';
@@ -47,7 +44,7 @@ import { gateBy } from '../service/security/host-callers.ts';
 import { TrackingWriter } from '../service/tracking/tracking-writer.ts';
 import { defaultAccountPolicy, quotaWarningPeriodMs } from '../settings/account-policy.ts';
 import { defaultSelfServiceSettings } from '../settings/self-service-settings.ts';
-import { defaultTransportSettings, type TransportSettings } from '../settings/transport-settings.ts';
+import { defaultTransportSettings } from '../settings/transport-settings.ts';
 import { recordFormats } from '../store/record-formats.ts';
 import { takeSnapshot } from '../store/snapshot.ts';
 import { openHostNetwork } from './host-network.ts';
@@ -88,7 +85,7 @@ export async function runCopy(args: CopyArguments): Promise<void> {
     gate: gateBy(config),
     site: siteOf(args),
     track: tracking.track,
-    ...openSessions(args, link, settings, logger),
+    ...openSessions(args, logger),
     acceptRepair: (channel) => maintenance.accept(channel),
     onServing: () => link.sendView(),
     onFatal: (error) => stop(messageOf(error)),
@@ -168,28 +165,17 @@ async function openFolder(args: CopyArguments, root: string, logger: Logger): Pr
 
 function openSessions(
   args: CopyArguments,
-  link: ServiceLink,
-  settings: () => TransportSettings,
   logger: Logger,
 ): Pick<AssemblyOptions, 'sessions' | 'jmap' | 'dav' | 'searchReader' | 'attachments'> {
   const { dataFolder, storageGroup } = args;
   const openFile = tempFilesIn(hostFiles.uploads(dataFolder, storageGroup));
   const { search: searchReader, unpack: unpacker } = new ThreadSearchReader(machineClock, logger);
-  const teacher = new SpamTrainer({ controller: spamControllerOf(dataFolder, settings), post: webRequest, logger });
-  link.lessons = () => teacher.counts();
   const customers = localCustomers(dataFolder, machineClock);
-  const parts = { clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher, customers };
+  const parts = { clock: machineClock, logger, yieldTurn, openFile, searchReader, customers };
   const sessions = allSessions(parts);
   const attachments = new AttachmentReader(machineClock, new ProcessExtractor().extract);
   const ports = { ...parts, turns: sessions.turns, random: machineRandom, site: siteOf(args), unpacker, attachments };
   return { sessions, jmap: new JmapService(ports), dav: new DavService(ports), searchReader, attachments };
-}
-
-function spamControllerOf(dataFolder: string, settings: () => TransportSettings): () => SpamController | undefined {
-  return () => {
-    const { spamController: url, sealedSpamPassword: sealed } = settings();
-    return url === '' ? undefined : { url, password: sealed === '' ? undefined : openSetting(dataFolder, sealed) };
-  };
 }
 
 function hasLog(root: string): boolean {

@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { domainToASCII } from 'node:url';
 import { runPeriodically } from '../base/async/periodic-task.ts';
+import { neededLevel, PREVIOUS_LEVEL } from '../base/format-levels.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
 import { DaneExchangers } from '../integrations/dnssec/dane-exchangers.ts';
@@ -19,7 +20,7 @@ import type { ClientPorts, HostConfig } from '../platform/config/config.ts';
 import { FileDirectoryCache } from '../platform/disk/directory-cache.ts';
 import { FileSystemDisk } from '../platform/disk/disk.ts';
 import { ThreadLogDevice } from '../platform/disk/log/log-device.ts';
-import { replaceFile } from '../platform/disk/synced-files.ts';
+import { replaceFile, replaceFileOnPool } from '../platform/disk/synced-files.ts';
 import { tempFilesIn } from '../platform/disk/temp-file.ts';
 import { webRequest } from '../platform/http-client/web-request.ts';
 import { hubRank, otherHubs } from '../platform/network/channels/endpoints.ts';
@@ -31,7 +32,7 @@ import { endProcess } from '../platform/process/end-process.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import { takeFolder } from '../processes/common/exclusive-folder.ts';
 import { endWithService, type RoleHandlers } from '../processes/common/lifeline.ts';
-import { localCustomers, localSettings, readPostmaster } from '../processes/common/local-settings.ts';
+import { localCustomers, localSettings, readPostmaster, spamPasswordOf } from '../processes/common/local-settings.ts';
 import { HubQueues, type QueueLog } from '../processes/hub/hub-queues.ts';
 import { IdleLogDevice } from '../processes/hub/idle-log-device.ts';
 import { QueueScrub } from '../processes/hub/queue-scrub.ts';
@@ -45,9 +46,12 @@ import {
   type TransportSettings,
 } from '../settings/transport-settings.ts';
 import { CommitModeCache, type ModeFile } from '../transport/commit-mode-cache.ts';
+import { otherFilters, scanHandler } from '../transport/filter/filter-relay.ts';
+import { SpamTrainer } from '../transport/filter/spam-trainer.ts';
 import { type Hub, type HubListener, type HubOptions, startHub } from '../transport/hub.ts';
-import { spamFilterLimits } from '../transport/limits.ts';
+import { spamFilterLimits, trainingLimits } from '../transport/limits.ts';
 import type { PolicySource } from '../transport/policy/policy-cache.ts';
+import type { HubsOptions } from '../transport/queue/hub-shadows.ts';
 import { openQueueLog } from '../transport/queue/queue-log.ts';
 import { RspamdFilter } from '../transport/reception/rspamd-filter.ts';
 import { SmtpSender } from '../transport/sending/smtp-sender.ts';
@@ -92,7 +96,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     allowPlaintextLogin: config.allowPlaintextLogin,
     openFile: tempFilesIn(hostFiles.coming(dataFolder)),
     login: parts.loginsBy('SMTP'),
-    hubs: { host: config.host, others: otherHubs(config), network: parts.network, gate: gateBy(config) },
+    hubs: hubsOf(parts, judges.spamFilter),
     ...(!existsSync(hostFiles.drill(dataFolder)) && { outgoing }),
     returnKey: watchDerivedKey(dataFolder, 'return addresses', logger),
     probeKey: watchDerivedKey(dataFolder, 'probes', logger),
@@ -104,8 +108,10 @@ export async function runHub(dataFolder: string): Promise<void> {
     onFatal: (error) => endWithFailedLog(error, logger),
   });
   const counter = counterOf(dataFolder, parts, judges.spamFilter);
+  const trainer = startTrainer(dataFolder, parts, settings);
+  const filterReports = () => ({ spamFilter: judges.spamFilter.report(), spamTraining: trainer.report() });
   serve(parts, hub, queues, {
-    report: () => ({ ...parts.report(), spamFilter: judges.spamFilter.report(), portFaults: parts.descriptors.faults }),
+    report: () => ({ ...parts.report(), ...filterReports(), portFaults: parts.descriptors.faults }),
     stop: async () => {
       outgoing.close();
       await Promise.all([worker.close(), tracking.close(), counter.stop()]);
@@ -210,7 +216,7 @@ function endWithFailedLog(error: Error, logger: Logger): void {
 
 /** Creates the signer for outgoing mail, and the sender checks and spam filter for incoming mail. */
 function judgesOf(
-  { config, internet, logger }: RoleParts,
+  { config, internet, network, logger }: RoleParts,
   settings: () => TransportSettings,
   worker: AuthenticationWorker,
 ): Pick<HubOptions, 'signer' | 'checks'> & { readonly spamFilter: RspamdFilter } {
@@ -224,10 +230,38 @@ function judgesOf(
   });
   const common = { clock: machineClock, logger };
   const hostName = (): string => fullNameOf(config);
-  const spamFilter = new RspamdFilter({ ...common, settings, hostName, post: webRequest, clientNames: clientNames() });
+  const others = otherFilters({ others: () => otherHubs(config), network, clock: machineClock });
+  const ports = { post: webRequest, others, clientNames: clientNames() };
+  const spamFilter = new RspamdFilter({ ...common, ...ports, settings, hostName });
   const probing = { ...common, name: 'probe of the spam filter', intervalMs: spamFilterLimits.probeIntervalMs };
   runPeriodically(probing, () => spamFilter.probe());
   return { signer: authentication, checks: authentication, spamFilter };
+}
+
+function hubsOf({ config, network }: RoleParts, { scanForOther }: RspamdFilter): HubsOptions {
+  const handlers = [scanHandler(scanForOther)];
+  return { host: config.host, others: otherHubs(config), network, gate: gateBy(config), handlers };
+}
+
+function startTrainer(
+  dataFolder: string,
+  { groups, logger }: RoleParts,
+  settings: () => TransportSettings,
+): SpamTrainer {
+  const note = localSettings(hostFiles.formatLevel(dataFolder), { level: PREVIOUS_LEVEL }, machineClock);
+  const path = hostFiles.lessonPositions(dataFolder);
+  const common = { clock: machineClock, logger };
+  const trainer = new SpamTrainer({
+    ...common,
+    controller: () => (note().level < neededLevel.spamLessons ? '' : settings().spamController),
+    password: () => spamPasswordOf(dataFolder, settings()),
+    sources: () => groups.finders,
+    file: { load: () => modeFile(path).load(), save: (text) => replaceFileOnPool(path, text) },
+    post: webRequest,
+  });
+  const training = { ...common, name: 'training of the spam filter', intervalMs: trainingLimits.intervalMs };
+  runPeriodically(training, () => trainer.run());
+  return trainer;
 }
 
 /** Many servers refuse mail from a host name without a domain. */

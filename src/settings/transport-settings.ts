@@ -95,7 +95,7 @@ export const hubSettings = {
     kind: 'url',
     byDefault: '',
     description:
-      "The address of rspamd's controller, as seen from each node. It is trained on what users move into and out of Junk; none: no training.",
+      "The address of rspamd's controller, as seen from each hub. It is trained on what users move into and out of Junk; none: no training.",
   },
   maxTrackingMs: {
     name: 'MessageTrackingLogMaxAge',

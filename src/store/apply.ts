@@ -97,6 +97,7 @@ export class Applier {
       ThreadKeysSet: (fact) => queries.threads.set(fact),
       PurgesSet: (fact) => queries.purges.set(fact),
       OriginsSet: (fact) => queries.origins.set(fact),
+      LessonsSet: (fact, lsn) => queries.lessons.set(fact, lsn),
       MessagesAged: (fact, lsn) => queries.ages.aged(fact, lsn),
       MailboxErased: (fact, lsn) => {
         queries.former.erased(fact, lsn);

@@ -108,6 +108,7 @@ test('facts: numbers of kinds: never change', async () => {
     ['OutlineSaved', 227],
     ['MessagesSaved', 105],
     ['OriginsSet', 211],
+    ['LessonsSet', 215],
     ['FolderRestarted', 181],
     ['FolderImported', 182],
     ['MessagesImported', 183],

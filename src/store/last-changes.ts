@@ -88,6 +88,7 @@ export class LastChanges {
       case 'SentCounted':
       case 'MarksSet':
       case 'MeetingChecksSet':
+      case 'LessonsSet':
       case 'MessagesIdentified':
       case 'MessagesAged':
         return [];

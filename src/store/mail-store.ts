@@ -46,7 +46,7 @@ import type {
 } from './mail-types.ts';
 import type { DeletedItem, ItemPosition, MailboxSettings, RestoreOptions } from './mailbox-state.ts';
 import type { MeetingChecks } from './meeting-checks/meeting-checks.ts';
-import type { Filing, FlagRights, MessageEdit } from './messages/edit-messages.ts';
+import type { FlagRights, MessageEdit } from './messages/edit-messages.ts';
 import type { MessageIdentities } from './messages/message-identities.ts';
 import type { StoredMessages } from './messages/stored-messages.ts';
 import type { ArrivingMailboxes } from './moves/arriving-mailboxes.ts';
@@ -57,6 +57,7 @@ import type { Recipients } from './recipients/recipients.ts';
 import type { DeletedObjects } from './retention/deleted-objects.ts';
 import type { Erasure } from './retention/erasure.ts';
 import type { Scripts } from './rules/scripts.ts';
+import type { SpamLessons } from './spam-lessons/spam-lessons.ts';
 import type { SpamQuarantine } from './spam-quarantine/spam-quarantine.ts';
 import type { Submissions } from './submissions/submissions.ts';
 import type { TemporaryData } from './temporary/temporary-data.ts';
@@ -90,6 +91,7 @@ export interface MailStore {
   readonly outbox: Outbox;
   readonly submissions: Omit<Submissions, 'note'>;
   readonly spamQuarantine: SpamQuarantine;
+  readonly spamLessons: Pick<SpamLessons, 'after' | 'checkReadable'>;
   /** Calendars and address books. */
   readonly collections: Collections;
   readonly pendingMessages: Omit<PendingMessages, 'note'>;
@@ -180,7 +182,7 @@ export interface MailStore {
   copy(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyOptions): Promise<CopyResult>;
   move(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyOptions): Promise<CopyResult>;
   /** Changes flags and folders within one mailbox, all or nothing. Problem('MessageChanged' | 'MailboxFull') */
-  editMessages(edits: readonly MessageEdit[], rights: FlagRights): Promise<readonly Filing[]>;
+  editMessages(edits: readonly MessageEdit[], rights: FlagRights): Promise<void>;
   /** Makes deleted items of the messages with \Deleted, of `uids` only when given; returns what was removed. */
   expunge(folderId: number, uids?: UidSet): Promise<readonly number[]>;
   /** Runs the recipients' scripts and resolves when all of them are served, so that one 250 covers them all. */

@@ -123,6 +123,8 @@ export interface AppendResult {
 export interface CopyOptions {
   /** The flags that the copies keep. Default: all. */
   readonly keeps?: FlagMask;
+  /** A user files the messages, so the spam filter learns from those that enter or leave Junk. */
+  readonly teaches?: boolean;
   readonly once?: IdempotencyKey | undefined;
 }
 

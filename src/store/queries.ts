@@ -42,6 +42,7 @@ import { MessageAges } from './retention/message-ages.ts';
 import { type RowsBySchema, rowsBySchema } from './rows-by-schema.ts';
 import { RuleRows } from './rules/rule-rows.ts';
 import { SignInRows } from './sign-in/sign-in-rows.ts';
+import { LessonRows } from './spam-lessons/lesson-rows.ts';
 import { SendingRows } from './submissions/sending-rows.ts';
 import { TemporaryRows } from './temporary/temporary-rows.ts';
 
@@ -117,6 +118,7 @@ export class Queries {
   readonly temporary: TemporaryRows;
   readonly ages: MessageAges;
   readonly origins: OriginRows;
+  readonly lessons: LessonRows;
   readonly undos: UndoRows;
   readonly purges: PurgeRows;
   readonly former: FormerMailboxes;
@@ -148,6 +150,7 @@ export class Queries {
     this.temporary = new TemporaryRows(database);
     this.ages = new MessageAges(database);
     this.origins = new OriginRows(database);
+    this.lessons = new LessonRows(database);
     this.undos = new UndoRows(database);
     this.purges = new PurgeRows(database);
     this.former = new FormerMailboxes(database);

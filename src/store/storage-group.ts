@@ -76,7 +76,7 @@ import { MeetingChecks } from './meeting-checks/meeting-checks.ts';
 import { appendMessages } from './messages/append-messages.ts';
 import { changeFlags } from './messages/change-flags.ts';
 import { copyOrMove } from './messages/copy-messages.ts';
-import { editMessages, type Filing, type FlagRights, type MessageEdit } from './messages/edit-messages.ts';
+import { editMessages, type FlagRights, type MessageEdit } from './messages/edit-messages.ts';
 import { expungeMessages } from './messages/expunge-messages.ts';
 import { MessageIdentities } from './messages/message-identities.ts';
 import { StoredMessages } from './messages/stored-messages.ts';
@@ -94,6 +94,7 @@ import { type Recipients, StoredRecipients } from './recipients/recipients.ts';
 import { StoredDeletedItems } from './retention/deleted-items.ts';
 import { DeletedObjects } from './retention/deleted-objects.ts';
 import { StoredScripts } from './rules/scripts.ts';
+import { SpamLessons } from './spam-lessons/spam-lessons.ts';
 import { deliverToQuarantine } from './spam-quarantine/plan-quarantine.ts';
 import { SpamQuarantine } from './spam-quarantine/spam-quarantine.ts';
 import { Submissions } from './submissions/submissions.ts';
@@ -135,6 +136,7 @@ export class StorageGroup implements MailStore {
   readonly outbox: Outbox;
   readonly submissions: Submissions;
   readonly spamQuarantine: SpamQuarantine;
+  readonly spamLessons: SpamLessons;
   readonly collections: Collections;
   readonly pendingMessages: PendingMessages;
   readonly meetingChecks: MeetingChecks;
@@ -209,6 +211,7 @@ export class StorageGroup implements MailStore {
     this.departing = new DepartingMailboxes(port, packs, this.recentMarks);
     this.arriving = new ArrivingMailboxes(port, this.recipients.claims);
     this.spamQuarantine = new SpamQuarantine(port, this.stored);
+    this.spamLessons = new SpamLessons(port);
     this.submissions = new Submissions(port, this.messageIdentities);
     this.collections = new Collections(port, this.stored);
     const objects = new DeletedObjects({ port, collections: this.collections }, this.stored);
@@ -391,7 +394,7 @@ export class StorageGroup implements MailStore {
     return copyOrMove(this.#port, 'MessagesMoved', { ...how, folderId, uids, targetFolderId });
   }
 
-  editMessages(edits: readonly MessageEdit[], rights: FlagRights): Promise<readonly Filing[]> {
+  editMessages(edits: readonly MessageEdit[], rights: FlagRights): Promise<void> {
     return editMessages(this.#port, edits, rights);
   }
 

@@ -219,4 +219,18 @@ export const spamFilterLimits = {
   slowMs: 5_000,
   /** A failure for one message fails the health check for this long, which is enough for an alert. */
   missedMs: 5 * MINUTE_MS,
+  /** How many other hubs are asked for one message. A probe asks all. */
+  otherHubs: 2,
+};
+
+export const trainingLimits = {
+  /** How often a hub asks for new lessons, and retries a failed one. */
+  intervalMs: 5_000,
+  /** How often a controller that works is checked. Each request adds lines to rspamd's log. */
+  checkIntervalMs: MINUTE_MS,
+  timeoutMs: 30_000,
+  /** A lesson that has failed this often is skipped, if the filter learns others. */
+  roundsBeforeSkip: 3,
+  /** A hub that starts repeats at least the lessons of this time. By default, Redis saves a change within an hour. */
+  repeatedMs: HOUR_MS,
 };

@@ -146,6 +146,7 @@ async function formCluster({ node1, node2, witness1 }: Machines): Promise<void> 
   const joinLine = (prompt: string, token = ''): string => command(prompt, ' join ').replace(/\w+…\w+/, token);
   assert.match(await witness1.type(joinLine('witness1#', ofWitness)), /witness1 is the witness/);
   assert.match(await node2.type(joinLine('node2#', ofNode)), /Test-Failover has passed/);
+  await node2.type(`${EXEC} holdfast Set-TransportConfig -SpamFilter none`);
   const check = command('node2#', 'Test-ReplicationHealth -Quiet');
   await waitFor('only the DNS records are missing', async () => {
     // The command exits with 1 once DomainSetup fails.

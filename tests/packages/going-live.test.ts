@@ -4,6 +4,7 @@
  * the page shows. Only dpkg stands for apt, and Pebble for Let's Encrypt.
  */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -11,6 +12,7 @@ import { projectRoot } from '../../scripts/source-tree.ts';
 import { codeLines } from '../support/documents.ts';
 import { pointersIn } from '../support/name-server.ts';
 import { NetworkLab, skipWithoutLab } from '../support/network-lab.ts';
+import { quickOptions, RSPAMD, TOP_LEVEL_DOMAINS } from '../support/packaged-rspamd.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
 import { OUTSIDE, OutsideWorld, STRANGER } from './outside-world.ts';
@@ -30,7 +32,10 @@ const ADDRESSES = {
 type Machines = Record<'node1' | 'node2' | 'witness1', SystemdMachine>;
 
 test('going live: the page leads from three empty machines to a domain that Postfix trusts, also without node1', {
-  skip: skipWithoutSystemd || skipWithoutLab() || skipWithout(['nsd', 'pebble', 'postfix', 'rspamd', 'curl']),
+  skip:
+    skipWithoutSystemd ||
+    skipWithoutLab() ||
+    skipWithout(['nsd', 'pebble', 'postfix', 'rspamd', 'redis-server', 'curl']),
 }, async (t) => {
   const { lab, world, machines } = await emptyMachines(t);
   await playPage(machines, world);
@@ -56,6 +61,7 @@ test('going live: the page leads from three empty machines to a domain that Post
 
 async function emptyMachines(t: TestContext) {
   const shared = await folderWithPackage(t);
+  packFilter(join(shared, 'filter.tar'));
   const lab = new NetworkLab(['public', 'private']);
   for (const [name, addresses] of Object.entries(ADDRESSES)) {
     const cableOf = (address: string, index: number) => {
@@ -102,6 +108,7 @@ async function playPage(machines: Machines, world: OutsideWorld): Promise<void> 
     const typed = (joinLines.get(line) ?? line)
       .replace(/^apt install .*/, 'dpkg --force-depends --install holdfast.deb')
       .replace(/Enable-AcmeCertificate.*/, `$& -Directory ${world.pebble.directory}`);
+    if (/^apt install .* rspamd redis-server$/.test(line)) await startFilter(machines[machine]);
     const printed = await machines[machine].type(typed, `${CONSOLE_PASSWORD}\n${MAILBOX_PASSWORD}\n`);
     for (const each of shown) assert.match(printed, patternOf(each), line);
     if (line.endsWith('-Quiet')) assert.equal(printed, '', line);
@@ -111,6 +118,28 @@ async function playPage(machines: Machines, world: OutsideWorld): Promise<void> 
       joinLines.set(each.trim(), real.shift() ?? '');
   }
   assert.equal(joinLines.size, 2);
+}
+
+/** The machines do not see the unpacked third-party programs, so they get these two with their libraries. */
+function packFilter(archive: string): void {
+  const programs = ['/usr/bin/rspamd', '/usr/bin/redis-server', '/usr/bin/redis-cli'];
+  const libraries = execFileSync('ldd', programs, { encoding: 'utf8' }).match(/(?<==> )\S+/g) ?? [];
+  const paths = new Set([...programs, ...libraries, '/usr/share/rspamd', '/etc/rspamd']);
+  const relative = [...paths].map((path) => path.slice(1));
+  execFileSync('tar', ['--create', '--dereference', '--exclude=www', '--file', archive, '-C', '/', ...relative]);
+}
+
+/** As after their installation: both run, and rspamd knows nothing of Redis. Only the test's bare mail must pass. */
+async function startFilter(machine: SystemdMachine): Promise<void> {
+  const write = (name: string, text: string) => machine.type(`cat >/etc/rspamd/local.d/${name}`, text);
+  await machine.type('tar --extract --skip-old-files --keep-directory-symlink --file filter.tar -C /');
+  await machine.type('mkdir -p /etc/rspamd/local.d /var/lib/rspamd /var/log/rspamd /run/rspamd');
+  await write('tld.dat', TOP_LEVEL_DOMAINS);
+  await write('options.inc', quickOptions('/etc/rspamd/local.d/tld.dat'));
+  await write('actions.conf', 'reject = 100; add_header = 90; greylist = 80;');
+  await machine.type('cat >/etc/systemd/system/rspamd.service', `[Service]\nExecStart=${RSPAMD.join(' ')}\n`);
+  await machine.type('systemctl daemon-reload && systemd-run redis-server --bind 127.0.0.1 && systemctl start rspamd');
+  await waitFor('both answer', () => machine.type('redis-cli ping && curl --fail 127.0.0.1:11334/ping'));
 }
 
 async function askWebNames(world: OutsideWorld): Promise<void> {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Resolver } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, before, type TestContext, test } from 'node:test';
 import { type Logger, silentLogger } from '../../src/base/logger.ts';
 import { piecesOf } from '../../src/base/pieces.ts';
 import { ManualClock } from '../../src/base/testing/manual-clock.ts';
@@ -13,13 +13,16 @@ import { spamFilterLimits } from '../../src/transport/limits.ts';
 import { RspamdFilter } from '../../src/transport/reception/rspamd-filter.ts';
 import { RawSmtpClient } from '../../src/transport/testing/raw-smtp-client.ts';
 import { sendMessage } from '../../src/transport/testing/reception-dialogue.ts';
+import { mouseOn, openBrowser } from '../support/console-page.ts';
+import { doJob, follow, withConsole } from '../support/console-walk.ts';
 import { Demo, HUB } from '../support/demo.ts';
+import { freePort } from '../support/free-ports.ts';
 import { ImapClient } from '../support/imap-client.ts';
 import { CONTROLLER_PASSWORD, Rspamd, SCANNED_BYTES, VIRUS } from '../support/rspamd.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
 
-const skip = skipWithout(['rspamd', 'clamd', 'redis-server']);
+const skip = skipWithout(['rspamd', 'clamd', 'redis-server', 'chromium']);
 const CLEAN = 'No, score=0.0 required=15.0';
 let rspamd: Rspamd;
 
@@ -47,7 +50,8 @@ function filterStory() {
   const events: string[] = [];
   const note = (_: object, event: string) => void events.push(event);
   const logger: Logger = { ...silentLogger, info: note, warn: note, child: () => logger };
-  const ports = { post: webRequest, clientNames: clientNames(dns), clock, logger };
+  const others = { hubs: () => [], scanAt: () => assert.fail('there is no other hub') };
+  const ports = { post: webRequest, others, clientNames: clientNames(dns), clock, logger };
   const filter = new RspamdFilter({ ...ports, settings: () => settings, hostName: () => 'hub.example.test' });
   /** What the sender hears, or what the recipient sees. */
   const judge = async (text: string, envelope = {}, recipients = ['anna@example.test']): Promise<string> => {
@@ -149,6 +153,31 @@ function areTracked(demo: Demo, events: readonly RegExp[]) {
   });
 }
 
+async function followAdvice(t: TestContext, demo: Demo): Promise<void> {
+  await demo.cmdlet('Set-InternetConfig', { Fqdn: 'mail.example.test', DnsServers: [rspamd.dnsAddress] });
+  const nowhere = `http://127.0.0.1:${await freePort()}`;
+  const browser = await openBrowser();
+  t.after(() => browser.close());
+  await withConsole(t, { demo, browser }, async (page) => {
+    const trouble = (title: string) =>
+      page.getByRole('listitem').filter({ has: page.getByRole('heading', { name: title }) });
+    const unfiltered = trouble('Mail is not filtered for spam');
+    await unfiltered.getByText('Details').click();
+    await unfiltered.getByText(/If a gateway filters the mail, give -SpamFilter none/).waitFor();
+    await unfiltered.getByRole('link', { name: 'Set-TransportConfig' }).waitFor();
+    await follow(page, mouseOn(), 'Spam');
+    await doJob(page, mouseOn(), {
+      button: 'Edit spam filter',
+      typed: { 'rspamd URL': 'none', 'Controller URL': nowhere },
+      line: `Set-TransportConfig -SpamFilter none -SpamFilterController ${nowhere}`,
+      done: 'Settings saved.',
+    });
+    await follow(page, mouseOn(), 'Overview');
+    await trouble('The spam filter does not learn').getByRole('link', { name: 'Set-TransportConfig' }).waitFor();
+    await unfiltered.waitFor({ state: 'detached' });
+  });
+}
+
 test('rspamd: beside a cluster', { skip }, async (t) => {
   const demo = await Demo.start({ users: 1, takeover: 'long' });
   t.after(() => demo.stop());
@@ -182,6 +211,9 @@ test('rspamd: beside a cluster', { skip }, async (t) => {
   const metricIs = (name: string, label: string, value: number) =>
     until(`${name} ${label} is ${value}`, async () => (await metric(name, label)) === value);
   const set = (parameters: Record<string, string>) => demo.cmdlet('Set-TransportConfig', parameters);
+  await t.test('the console says that nothing filters, then that nothing learns, and leads to the settings', (own) =>
+    followAdvice(own, demo),
+  );
   await set({ SpamFilter: rspamd.url, SpamFilterController: rspamd.controllerUrl, SpamFilterPassword: 'wrong' });
   await checkSays('SpamFilter', 'Passed');
 
@@ -204,25 +236,31 @@ test('rspamd: beside a cluster', { skip }, async (t) => {
     ]);
   });
 
-  await t.test('Junk teaches it; a wrong password fails the lesson and not the command', async () => {
-    const words = Array.from({ length: 30 }, (_, index) => `word${'abc'.repeat(index % 5)}${index}`).join(' ');
-    await send(letter('Message-ID: <1@outside.test>', words));
-    await imap.ok('SELECT INBOX');
-    const teach = async (command: string, result: string, lessons: number) => {
-      await imap.ok(command);
-      await metricIs('spam_lessons_total', result, lessons);
-    };
-    await teach('COPY 1 Junk', 'failed', 1);
-    const node = await demo.waitForActive();
-    await until('the log tells', () => demo.hostLog(node).includes('rejects the password'));
-    assert.deepEqual(rspamd.learned(), { spam: 0, ham: 0 });
-    await set({ SpamFilterPassword: CONTROLLER_PASSWORD });
-    await teach('MOVE 1 Junk', 'taught', 1);
-    assert.deepEqual(rspamd.learned(), { spam: 1, ham: 0 });
-    await imap.ok('SELECT Junk');
-    await teach('COPY * INBOX', 'taught', 2);
-    assert.equal(rspamd.learned().ham, 1, 'it has learned better');
-  });
+  await t.test(
+    'Junk teaches it; a wrong password fails a check and delays the lesson; a short message is declined',
+    async () => {
+      const words = Array.from({ length: 30 }, (_, index) => `word${'abc'.repeat(index % 5)}${index}`).join(' ');
+      await send(letter('Message-ID: <1@outside.test>', words));
+      await imap.ok('SELECT INBOX');
+      const teach = async (command: string, result: string, lessons: number) => {
+        await imap.ok(command);
+        await metricIs('spam_lessons_total', result, lessons);
+      };
+      await imap.ok('MOVE 1 Junk');
+      await until('the lesson fails', async () => (await metric('spam_lessons_total', 'failed')) > 0);
+      await checkSays('SpamTraining', '*FAILED*');
+      await until('the log tells', () => demo.hostLog(HUB).includes('rejects the password'));
+      assert.deepEqual(rspamd.learned(), { spam: 0, ham: 0 });
+      await set({ SpamFilterPassword: CONTROLLER_PASSWORD });
+      await metricIs('spam_lessons_total', 'taught', 1);
+      assert.deepEqual(rspamd.learned(), { spam: 1, ham: 0 });
+      await imap.ok('SELECT Junk');
+      await teach('COPY * INBOX', 'taught', 2);
+      assert.equal(rspamd.learned().ham, 1, 'it has learned better');
+      await teach('COPY 1 INBOX', 'declined', 1);
+      await checkSays('SpamTraining', 'Passed');
+    },
+  );
 
   await t.test('clamd or rspamd is down: a check and a metric say so; mail passes, or waits', async () => {
     for (const [program, check, part] of [

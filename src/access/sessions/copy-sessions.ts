@@ -52,7 +52,7 @@ const sessionSchema = v.object({
 /** The channel is paused when more input than this waits for a busy session. */
 const MAX_WAITING_BYTES = 256 * KIB;
 
-export interface CopySessionsOptions extends Pick<AccountOptions, 'clock' | 'searchReader' | 'teacher' | 'customers'> {
+export interface CopySessionsOptions extends Pick<AccountOptions, 'clock' | 'searchReader' | 'customers'> {
   readonly logger: Logger;
   readonly yieldTurn: () => Promise<void>;
 }

@@ -145,7 +145,6 @@ function drawCopy(cluster: ClusterFacts, group: StorageGroup, name: string): Omi
     defragmentation: report?.maintenance?.defragmentation?.progress ?? null,
     reason: view?.failedMessage ?? member(group.record.suspended, name) ?? null,
     turns: report?.turns ?? null,
-    ...(report?.lessons && { lessons: report.lessons }),
   };
 }
 

@@ -165,7 +165,17 @@ const advice: Readonly<Record<string, Advice>> = {
   },
   SpamFilter: {
     title: 'The spam filter is failing',
-    next: 'Start rspamd, or read its log. Until then mail is accepted or deferred, as Get-TransportConfig shows.',
+    next: "Start rspamd, or read its log. Until then the hub uses another hub's filter. Without one, mail is accepted or deferred, as Get-TransportConfig shows.",
+    page: 'docs/guide/spam-and-viruses.md',
+  },
+  SpamTraining: {
+    title: 'The spam filter does not learn',
+    next: 'Start rspamd and its Redis, or correct the controller and its password with Set-TransportConfig. The hub then catches up on what users have moved into and out of Junk.',
+    page: 'docs/guide/spam-and-viruses.md',
+  },
+  SpamProtection: {
+    title: 'Mail is not filtered for spam',
+    next: 'Install rspamd and Redis on each hub, and set the filter and its controller with Set-TransportConfig. If a gateway filters the mail, set the filter to none.',
     page: 'docs/guide/spam-and-viruses.md',
   },
   VirusScan: {

@@ -2,7 +2,6 @@
  * A snapshot of the cluster for the console and `GET /metrics`. It is plain JSON, with times in milliseconds since
  * 1970. Every value is computed once, in this folder, so that the console and the metrics cannot disagree.
  */
-import type { TrainingCounts } from '../../access/spam-trainer.ts';
 import type { TurnTimes } from '../../base/async/turns.ts';
 import type { SummaryCopyStatus } from '../../cluster/copy-status.ts';
 import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
@@ -106,8 +105,6 @@ export interface CopyOverview {
   readonly defragmentation: string | null;
   readonly reason: string | null;
   readonly turns: TurnTimes | null;
-  /** Messages that the copy's process submitted to train the spam filter. */
-  readonly lessons?: TrainingCounts | undefined;
 }
 
 export interface HostOverview {

@@ -346,15 +346,12 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_spam_lessons_total',
     type: 'counter',
-    help: 'Messages that went into or out of Junk, by whether the spam filter has learned from them.',
-    samples: ({ groups }) =>
-      groups.flatMap(({ name, copies }) =>
-        copies.flatMap(({ host, name: copy, lessons }) =>
-          Object.entries(lessons ?? {}).map(
-            ([result, count]) => [{ storage_group: name, host, copy, result }, count] as const,
-          ),
-        ),
+    help: 'Messages that went into or out of Junk, by whether the spam filter of a hub has learned from them.',
+    samples: ofFrontEnds(({ spamTraining }) =>
+      Object.entries(spamTraining?.lessons ?? {}).flatMap(([name, counts]) =>
+        Object.entries(counts).map(([result, count]) => [{ storage_group: name, result }, count] as const),
       ),
+    ),
   },
   {
     name: 'holdfast_queue_messages',

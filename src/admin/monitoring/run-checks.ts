@@ -7,6 +7,7 @@ import { gatherServiceFacts } from '../cluster/service-state.ts';
 import { servedGroups } from '../cluster-facts.ts';
 import type { AcceptorReport, AdminContext, HostCondition } from '../context.ts';
 import { sendingLimitChecks } from '../mailflow/sending-limits.ts';
+import { spamProtectionChecks } from '../mailflow/spam-filter.ts';
 import { organisationChecks } from '../organisation.ts';
 import { postmasterChecks } from '../recipients/postmaster.ts';
 import { storageLockChecks } from '../storage/storage-locks.ts';
@@ -51,6 +52,7 @@ export async function runChecks(context: AdminContext, looked?: CheckReports): P
       ...upgradeChecks(context.hostName, facts.document, hosts),
       ...(await postmasterChecks(context, facts)),
       ...(await sendingLimitChecks(context, facts)),
+      ...spamProtectionChecks(facts.document),
       ...(await organisationChecks(context, facts)),
       ...(await journalChecks(context, facts)),
       ...(await storageLockChecks(context, facts)),

@@ -17,6 +17,8 @@ export interface WebRequest {
 
 export interface WebResponse {
   readonly status: number;
+  /** The reason phrase of the status line. */
+  readonly statusText?: string;
   /** By their names in lower case. */
   readonly headers: Readonly<Record<string, string | undefined>>;
   readonly text: string;

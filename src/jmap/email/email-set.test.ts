@@ -58,8 +58,7 @@ test('Email/set: an invalid update: changes nothing', async (t) => {
 });
 
 test('Email/set: 500 moves in a full mailbox: are one move, which the spam filter learns of', async (t) => {
-  const onFiled = t.mock.fn();
-  const { world, jo, id } = await start(t, { ports: { teacher: { onFiled } } });
+  const { world, jo, id } = await start(t);
   await jo.store.append(
     jo.inbox.id,
     Array.from({ length: 499 }, (_, index) => newMessage(`${index}`)),
@@ -75,11 +74,11 @@ test('Email/set: 500 moves in a full mailbox: are one move, which the spam filte
     types.filter((type) => /^(Flags|Messages)/.test(type)),
     ['FlagsChanged', 'MessagesMoved', 'MessagesSaved'],
   );
-  const filed = onFiled.mock.calls.map(({ arguments: [, , target, result] }: Json) => [
-    target.name,
-    result.targetUids.length,
-  ]);
-  assert.deepEqual(filed, [['Junk', 500]]);
+  const taught = records.slice(before).flatMap(({ kind, payload }) => {
+    const fact = decodeFact(kind, payload);
+    return fact.type === 'LessonsSet' ? [[fact.isSpam, fact.bodyIds.length]] : [];
+  });
+  assert.deepEqual(taught, [[true, 500]]);
   assert.equal((await createEmail(jo, {})).type, 'overQuota');
   await jo.store.settings.setLimits(jo.mailbox.id, { messages: 501 });
   assert.equal(

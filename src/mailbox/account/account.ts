@@ -53,11 +53,6 @@ import type { SearchReader } from './search-reader.ts';
 import type { SessionScheduler } from './session-scheduler.ts';
 import { TimeSlice } from './time-slice.ts';
 
-/** Notified of each copy and move. It must not block or throw. */
-export interface FilingListener {
-  onFiled(store: MailStore, sourceId: number, target: Folder, result: CopyResult): void;
-}
-
 /** The user: one whose mailbox is in this storage group, or a visitor, whose mailbox is in another. */
 export type AccountUser =
   | { readonly mailboxId: number; readonly visitor?: undefined }
@@ -75,7 +70,6 @@ export interface AccountOptions {
   /** `turns` and `searchReader` are shared by all accounts of the process. */
   readonly turns: SessionScheduler;
   readonly searchReader: SearchReader;
-  readonly teacher?: FilingListener | undefined;
   /** Returns the current customers. Absent if there are none. */
   readonly customers?: (() => Customers) | undefined;
 }
@@ -106,7 +100,6 @@ export class Account {
   readonly searchReader: SearchReader;
   readonly #store: MailStore;
   readonly #visitor: Grantee | undefined;
-  readonly #teacher: FilingListener | undefined;
   readonly #isDelegate: boolean;
   readonly #ownRights: string;
   readonly #customers: AccountOptions['customers'];
@@ -114,7 +107,7 @@ export class Account {
   #hasSeenOthers: boolean;
 
   constructor(options: AccountOptions & AccountUser) {
-    const { store, isDelegate = false, clock, turns, searchReader, teacher } = options;
+    const { store, isDelegate = false, clock, turns, searchReader } = options;
     const mailboxId = options.visitor === undefined ? options.mailboxId : visitorId(options.visitor);
     this.#visitor = options.visitor;
     this.#hasSeenOthers = this.isVisitor;
@@ -126,7 +119,6 @@ export class Account {
     this.scripts = new AccountScripts(store, mailboxId, this.slice, options.isReadOnly);
     this.searchReader = searchReader;
     this.#store = store;
-    this.#teacher = teacher;
     this.#isDelegate = isDelegate;
     this.#ownRights = options.isReadOnly ? READER_RIGHTS : isDelegate ? DELEGATE_RIGHTS : ALL_RIGHTS;
     this.#customers = options.customers;
@@ -412,9 +404,7 @@ export class Account {
     this.demand(target, 'i');
     if (this.#needsPlace(target)) await this.messages.enrol(target);
     const keeps = this.messages.asReader(this.settableFlags(target), source);
-    const result = await this.#store[how](source.id, uids, target.id, { keeps, once });
-    this.#teacher?.onFiled(this.#store, source.id, target, result);
-    return result;
+    return await this.#store[how](source.id, uids, target.id, { keeps, once, teaches: true });
   }
 
   /** Changes flags and folders within one mailbox, all or nothing. Problem('MessageChanged') */
@@ -424,8 +414,7 @@ export class Account {
       for (const target of targets) this.demand(target, 'i');
       if (this.#needsPlace(folder)) await this.messages.enrol(folder);
     }
-    for (const filing of await this.#store.editMessages(edits, (folder) => this.settableFlags(folder)))
-      this.#teacher?.onFiled(this.#store, filing.sourceId, filing.target, filing);
+    await this.#store.editMessages(edits, (folder) => this.settableFlags(folder));
   }
 
   async expunge(folder: FolderRef, uids?: UidSet): Promise<readonly number[]> {

@@ -77,6 +77,8 @@ export const hostFiles = {
   uploads: (dataFolder: string, storageGroup: string) => join(dataFolder, 'uploads', storageGroup),
   /** The addresses that a hub knows, for when no copy can be asked. */
   recipients: (dataFolder: string) => join(dataFolder, 'recipients'),
+  /** How far a hub has trained its spam filter. */
+  lessonPositions: (dataFolder: string) => join(dataFolder, 'spam-lessons.json'),
   /** Which mail policy the register names. */
   publishedPolicy: (dataFolder: string) => join(dataFolder, 'published-policy.json'),
   /** The mail policy that a hub last fetched, for when no copy can be asked. */

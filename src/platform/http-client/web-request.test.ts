@@ -152,3 +152,16 @@ test('web request: a long response, or none: it ends with the reason', async (t)
   assert.equal((await post(url, {}, { maxResponseBytes: 0 })).status, 200);
   await assert.rejects(post(`http://127.0.0.1:${silent}/`, {}, { timeoutMs: 20 }), /no response within 0.02 s/);
 });
+
+test('request: responses of rspamd that violate HTTP: 204 with a body is accepted, and any reason is kept', async (t) => {
+  const answering = async (status: string) => {
+    const response = `HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}`;
+    const server = net.createServer((socket) =>
+      socket.on('error', () => undefined).once('data', () => socket.end(response)),
+    );
+    return await post(`http://127.0.0.1:${await listenOnLoopback(t, server)}/`, {});
+  };
+  const { status, statusText, text } = await answering('204 too few tokens');
+  assert.deepEqual([status, statusText, text], [204, 'too few tokens', '']);
+  await assert.rejects(answering('1 no Redis'), { message: 'it answers with an invalid status: 1 no Redis' });
+});

@@ -26,13 +26,17 @@ export async function webRequest(request: WebRequest, environment: Environment =
   const { promise, resolve, reject } = Promise.withResolvers<WebResponse>();
   const timer = setTimeout(() => reject(new Error(`no response within ${timeoutMs / 1_000} s`)), timeoutMs);
   outgoing.on('error', reject);
-  outgoing.once('response', (incoming) => void read(incoming, maxResponseBytes).then(resolve, reject));
+  outgoing.once('response', (incoming) => {
+    // 204 has no body (RFC 9110 15.3.5). rspamd sends one anyway, which Node's parser reports before the next tick.
+    if (incoming.statusCode === 204 || maxResponseBytes === 0) resolve({ ...headOf(incoming), text: '' });
+    else read(incoming, maxResponseBytes).then(resolve, reject);
+  });
   const source = Readable.from(streamOfPieces(pieces, BYTES_PER_TURN), { objectMode: false });
   source.on('error', reject).pipe(outgoing);
   try {
     return await promise;
   } catch (cause) {
-    throw new Error(connectionError(cause), { cause });
+    throw new Error(invalidStatusLine(cause) ?? connectionError(cause), { cause });
   } finally {
     clearTimeout(timer);
     source.destroy();
@@ -44,11 +48,20 @@ function onTheWire(text: string): string {
   return Buffer.from(text.replace(/\p{Cc}/gu, ' ')).toString('latin1');
 }
 
-async function read(incoming: http.IncomingMessage, maxBytes: number): Promise<WebResponse> {
-  const status = incoming.statusCode ?? 0;
+/** rspamd reports a failure of Redis with a status of one digit, and the reason is in that line. */
+function invalidStatusLine(error: unknown): string | undefined {
+  const { code, rawPacket } = Object(error) as { code?: string; rawPacket?: Buffer };
+  const line = code === 'HPE_INVALID_STATUS' ? /^HTTP\/1\.. ([ -~]{1,200})/.exec(String(rawPacket))?.[1] : undefined;
+  return line && `it answers with an invalid status: ${line}`;
+}
+
+function headOf(incoming: http.IncomingMessage): Omit<WebResponse, 'text'> {
   // Set-Cookie is the only field that Node gives as a list.
   const headers = { ...incoming.headers, 'set-cookie': undefined } as WebResponse['headers'];
-  if (maxBytes === 0) return { status, headers, text: '' };
+  return { status: incoming.statusCode ?? 0, statusText: incoming.statusMessage ?? '', headers };
+}
+
+async function read(incoming: http.IncomingMessage, maxBytes: number): Promise<WebResponse> {
   const chunks: Buffer[] = [];
   let sizeBytes = 0;
   for await (const chunk of incoming as AsyncIterable<Buffer>) {
@@ -56,5 +69,5 @@ async function read(incoming: http.IncomingMessage, maxBytes: number): Promise<W
     if (sizeBytes > maxBytes) throw new Error(`the response has more than ${maxBytes} bytes`);
     chunks.push(chunk);
   }
-  return { status, headers, text: Buffer.concat(chunks).toString() };
+  return { ...headOf(incoming), text: Buffer.concat(chunks).toString() };
 }

@@ -38,6 +38,7 @@ export interface RoleReport {
   readonly entryFault?: string | null;
   readonly portFaults?: readonly string[];
   readonly spamFilter?: FrontEndReport['spamFilter'];
+  readonly spamTraining?: FrontEndReport['spamTraining'];
 }
 
 /** After the service has died, open work is cut off this soon, because a new service may be starting. */

@@ -20,8 +20,10 @@ import type { RegisterDocument } from '../../cluster/register/register-document.
 import type { PostmasterSetting } from '../../directory/configured-postmaster.ts';
 import type { Customers } from '../../mail/customers.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { openSetting } from '../../platform/config/sealed-setting.ts';
 import { takeoverNote } from '../../platform/config/takeover-note.ts';
 import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
+import type { TransportSettings } from '../../settings/transport-settings.ts';
 import type { Administrators } from '../../web/server/sessions.ts';
 
 const FRESH_MS = 1_000;
@@ -149,6 +151,11 @@ export function localCustomers(dataFolder: string, clock: Pick<Clock, 'monotonic
     inferred.set(domainAdministrators, customers);
     return customers;
   };
+}
+
+/** The password of the spam filter's controller, if it has one. Problem('KeyMissing' | 'KeyUnreadable') */
+export function spamPasswordOf(dataFolder: string, { sealedSpamPassword }: TransportSettings): string | undefined {
+  return sealedSpamPassword === '' ? undefined : openSetting(dataFolder, sealedSpamPassword);
 }
 
 /** Drops the cache, for a command that returns only when its change is in effect. */

@@ -3,7 +3,6 @@
  * RemoteCopy represents the copy in the service, and ServiceLink represents the service in the copy's process.
  */
 
-import type { TrainingCounts } from '../../access/spam-trainer.ts';
 import type { CopyComparison, CopyMaintenanceReport } from '../../admin/context.ts';
 import type { TurnTimes } from '../../base/async/turns.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -83,7 +82,6 @@ export interface CopyStatusUpdate {
   readonly maintenance: CopyMaintenanceReport | null;
   readonly upkeep: HousekeepingFacts | null;
   readonly turns: TurnTimes | null;
-  readonly lessons: TrainingCounts | null;
 }
 
 export const NO_STATUS: CopyStatusUpdate = {
@@ -92,7 +90,6 @@ export const NO_STATUS: CopyStatusUpdate = {
   maintenance: null,
   upkeep: null,
   turns: null,
-  lessons: null,
 };
 
 /** The requests and notices that the service handles. */
@@ -308,8 +305,6 @@ interface ServiceLinkOptions extends Pick<RpcOptions, 'clock' | 'onClose' | 'onI
 
 /** Runs the service's commands in the copy's process, and forwards the copy's requests. */
 export class ServiceLink implements CopyRequests {
-  /** The counts of spam filter training. */
-  lessons: () => TrainingCounts | null = () => null;
   readonly #rpc: Rpc;
   readonly #clock: Clock;
   readonly #end: CopyEnd = { opened: Promise.withResolvers() };
@@ -362,7 +357,6 @@ export class ServiceLink implements CopyRequests {
       maintenance: maintenance?.report() ?? null,
       upkeep: copy?.upkeep.facts() ?? null,
       turns: this.#turns.report(),
-      lessons: this.lessons(),
     };
     const text = JSON.stringify(news);
     if (text === this.#lastView) return;

@@ -138,6 +138,30 @@ export const trashOrigins: DataKind = {
   ...ONLY_MOVED,
 };
 
+/** Bodies get other ids in their new storage group, so a lesson travels with the place of its message. */
+export const spamLessons: DataKind = {
+  name: 'lessons for the spam filter',
+  tables: { spam_lesson: BY_MAILBOX },
+  move: {
+    folder: part({
+      fields: { lessons: v.optional(v.array(v.strictObject({ uid: count, isSpam: v.boolean() }))) },
+      isSentLast: true,
+      read: ({ queries }, { id, mailboxId }: FolderPlace) => {
+        const lessons = queries.lessons.placesIn(mailboxId, id);
+        return lessons.length === 0 ? {} : { lessons };
+      },
+      plan: ({ queries, mailboxState }, { id, mailboxId }, { lessons = [] }) =>
+        [...Map.groupBy(lessons, ({ isSpam }) => isSpam)].flatMap(([isSpam, places]) => {
+          const found = places.flatMap(
+            ({ uid }) => (queries.message(id, uid) ?? mailboxState.deletedItem(mailboxId, id, uid))?.bodyId ?? [],
+          );
+          return queries.lessons.plan(mailboxId, isSpam, found);
+        }),
+    }),
+  },
+  ...ONLY_MOVED,
+};
+
 /** A mailbox takes along the purges of all mailboxes too, because its new storage group may not have had them. */
 export const purges: DataKind = {
   name: 'criteria of purges',

@@ -106,6 +106,7 @@ const NOT_FILLED: readonly Table[] = [
   'message_identity',
   'age_mark',
   'trash_origin',
+  'spam_lesson',
   'thread_key',
 ];
 /** Columns and tables whose values hold within one storage group. */

@@ -42,6 +42,7 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   mailData.messageAges,
   mailData.deletedItems,
   mailData.trashOrigins,
+  mailData.spamLessons,
   mailData.purges,
   mailData.deliveryIds,
   mailData.subscriptions,

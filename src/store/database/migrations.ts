@@ -85,6 +85,7 @@ export const MIGRATED_TABLES = {
   profile: table('mailbox', 'value'),
   photo_chunk: table('mailbox start', 'bytes'),
   trash_origin: table('mailbox folder last_uid', 'first_uid origin name'),
+  spam_lesson: table('mailbox lsn body', 'is_spam'),
 } as const satisfies Record<string, TableShape>;
 
 export type MigratedTable = keyof typeof MIGRATED_TABLES;
@@ -399,6 +400,16 @@ ${created('photo_chunk', 'mailbox INTEGER, start INTEGER, bytes BLOB NOT NULL')}
     sql: `
 ${created('trash_origin', 'mailbox INTEGER, folder INTEGER, last_uid INTEGER, first_uid INTEGER NOT NULL, origin INTEGER NOT NULL, name TEXT NOT NULL')}
 CREATE INDEX trash_origin_folder ON trash_origin (folder, last_uid);
+`,
+  },
+  {
+    version: 33,
+    level: neededLevel.spamLessons,
+    tables: ['spam_lesson'],
+    sql: `
+${created('spam_lesson', 'mailbox INTEGER, lsn INTEGER, body INTEGER, is_spam INTEGER NOT NULL')}
+CREATE INDEX spam_lesson_body ON spam_lesson (body);
+CREATE INDEX spam_lesson_order ON spam_lesson (lsn, body);
 `,
   },
 ];

@@ -36,6 +36,7 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
   'ThreadKeysSet',
   'MessagesAged',
   'OriginsSet',
+  'LessonsSet',
   'ObjectNamesKept',
   'ObjectsIndexed',
   'MessagesImported',

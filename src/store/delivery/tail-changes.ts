@@ -32,6 +32,7 @@ const SILENT_TYPES = [
   'ThreadKeysSet',
   'MessagesAged',
   'OriginsSet',
+  'LessonsSet',
   'ObjectNamesKept',
   'ObjectsIndexed',
   'SentCounted',

@@ -36,6 +36,10 @@ export function planPurgeOf(state: PlanContext, matches: Matches, submissions: P
   return [
     ...planObjects(queries, mailboxId, SUBMISSION, stopped),
     ...planPendingRemoval(state, mailboxId, contents),
+    ...queries.lessons.planRemoval(
+      mailboxId,
+      contents.map(({ bodyId }) => bodyId),
+    ),
     ...planHiding(items),
     ...(folder === undefined || ranges.length === 0 ? [] : [planHiddenRemoval(state, folder, ranges)]),
   ];

@@ -8,6 +8,7 @@ import { knownResponse, planCommandRecord, uidsOf } from '../idempotency/command
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { CopyOptions, CopyResult, IdempotencyKey } from '../mail-types.ts';
 import type { PlanContext } from '../plan-context.ts';
+import { planLessons } from '../spam-lessons/spam-lessons.ts';
 import { planOrigins } from './origins.ts';
 import { checkCopy, planCopiedFlags, planCopy, planHiddenRemoval } from './plan-messages.ts';
 import { planSaved } from './save-dates.ts';
@@ -72,6 +73,7 @@ function copySlice(
   const flags = planCopiedFlags(queries, { ...folders, uids }, keeps);
   const note = planCommandRecord(state, once, { uidValidity: folders.target.uidValidity, pairs: fact.pairs });
   port.record([
+    ...(request.teaches ? planLessons(queries, { ...folders, uids }) : []),
     ...note,
     fact,
     ...(flags === undefined ? [] : [flags]),

@@ -9,9 +9,10 @@ import type { ChangePort } from '../change-port.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
 import { folderOrProblem } from '../folders/plan-folders.ts';
-import type { CopyResult, FlagMask, Folder, MessageRow } from '../mail-types.ts';
+import type { FlagMask, Folder, MessageRow } from '../mail-types.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { keywordColumn } from '../queries.ts';
+import { planLessons } from '../spam-lessons/spam-lessons.ts';
 import { newFlagsBy, planFlags } from './change-flags.ts';
 import { planOrigins } from './origins.ts';
 import { copiedFlags, planCopy, planHiddenRemoval, planRemoval } from './plan-messages.ts';
@@ -31,16 +32,11 @@ export interface MessageEdit {
   readonly isReplaced?: boolean;
 }
 
-export interface Filing extends CopyResult {
-  readonly sourceId: number;
-  readonly target: Folder;
-}
-
 /** The flags that the user may change in a folder. */
 export type FlagRights = (folder: Folder) => FlagMask;
 
 /** Problem('MessageChanged') if a row is no longer as the caller read it. Problem('MailboxFull' | 'FolderNotFound') */
-export function editMessages(port: ChangePort, edits: readonly MessageEdit[], rights: FlagRights): Promise<Filing[]> {
+export function editMessages(port: ChangePort, edits: readonly MessageEdit[], rights: FlagRights): Promise<void> {
   return port.change((state) => {
     const flags = edits.flatMap((edit) => planNewFlags(state, edit, rights(edit.folder)));
     checkCopies(state, edits);
@@ -56,7 +52,6 @@ export function editMessages(port: ChangePort, edits: readonly MessageEdit[], ri
       );
     const facts = [...flags, ...filings.flatMap((filing) => filing.facts), ...removals, ...superseded];
     if (facts.length > 0) port.record(facts);
-    return filings;
   });
 }
 
@@ -109,11 +104,11 @@ function planFiling(state: PlanContext, edit: MessageEdit, { id }: Folder, right
   });
   const newFlagsOf = copiedFlags(queries, source, target, keeps);
   const facts = [
+    ...planLessons(queries, { source, target, uids: sourceUids }),
     planCopy(state, type, { source, target, uids: sourceUids }),
     newFlagsOf && planFlags(id, [copies], newFlagsOf),
     ...planSaved(state, target, copies.length),
     ...planOrigins(state.queries, { source, target, uids: sourceUids }),
   ].filter((fact) => fact !== undefined);
-  const targetUids = copies.map(({ uid }) => uid);
-  return { facts, sourceId: source.id, target, uidValidity: target.uidValidity, sourceUids, targetUids };
+  return { facts, sourceId: source.id, target, sourceUids };
 }

@@ -53,6 +53,12 @@ export const messageKinds = {
     level: neededLevel.trashOrigins,
     fields: { mailboxId: id, folders: b.list(b.struct({ folderId: id, origins: b.list(origin) })) },
   },
+  /** These bodies were filed as spam or as ham, which replaces their earlier lessons (spam-lessons/). */
+  LessonsSet: {
+    kind: 215,
+    level: neededLevel.spamLessons,
+    fields: { mailboxId: id, isSpam: b.boolean, bodyIds: b.list(id), removedBodyIds: b.list(id) },
+  },
   /** One batch of message-identities.ts. All bodies up to `throughBodyId` have been processed. */
   MessagesIdentified: {
     kind: 94,

@@ -401,6 +401,13 @@ export const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } 
       { maxLength: 3 },
     ),
   }),
+  LessonsSet: fc.record({
+    type: type('LessonsSet'),
+    mailboxId: id,
+    isSpam: fc.boolean(),
+    bodyIds: fc.array(id),
+    removedBodyIds: fc.array(id),
+  }),
   FolderRestarted: fc.record({ type: type('FolderRestarted'), folderId: id, uidValidity: uid }),
   FolderImported: fc.record({
     type: type('FolderImported'),

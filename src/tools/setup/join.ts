@@ -37,6 +37,7 @@ import { parseArguments, usageError, type Values } from './arguments.ts';
 import { askCluster, ownAddress } from './join-client.ts';
 import { awaitReplacement, takeCopies, testFailovers } from './join-copies.ts';
 import { fillJoinFolder, forgetKeys, isBegun, type JoinKeys, joinedHost, keysFor, saveKeys } from './join-folder.ts';
+import { useLocalFilter } from './local-filter.ts';
 import { warnIfSlow } from './machine-speed.ts';
 import { OwnCluster, type Print, repeatDuringOutage } from './own-cluster.ts';
 import { obstaclesTo, refuseObstacles } from './preflight-checks.ts';
@@ -234,6 +235,7 @@ async function finish({ dataFolder, print }: Joining, added: AddedHost, cluster:
   const { host } = loadConfig(dataFolder);
   if (replaces !== undefined) await awaitReplacement(cluster, host, replaces, print);
   else if (kind === 'with-copies') await takeCopies(cluster, host, storageGroups, print);
+  await useLocalFilter(cluster, dataFolder, print);
   if (kind === 'with-copies') await testFailovers(cluster, host, print);
   forgetKeys(dataFolder);
   if (replaces !== undefined) print(`${host} has replaced ${replaces}`);

@@ -25,6 +25,7 @@ import { consolePortOf, furtherWebPorts, withOpenPorts } from '../../settings/sw
 import { explainSystemError } from '../shell/error-line.ts';
 import { readSecrets } from '../shell/secret-input.ts';
 import { parseArguments, usageError, type Values } from './arguments.ts';
+import { useLocalFilter } from './local-filter.ts';
 import { warnIfSlow } from './machine-speed.ts';
 import { OwnCluster, type Print } from './own-cluster.ts';
 import { isClockUnsynchronised, obstaclesTo, refuseObstacles } from './preflight-checks.ts';
@@ -85,6 +86,7 @@ export async function runSetup(words: readonly string[], print: Print): Promise<
       await configure(cluster, answers, passwords);
       for (const line of await whereItServes(cluster, answers, dataFolder)) print(line);
     }
+    await useLocalFilter(cluster, dataFolder, print);
     endSetup(dataFolder);
     for (const line of await nextSteps(cluster, dataFolder)) print(line);
   };

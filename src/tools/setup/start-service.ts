@@ -121,19 +121,20 @@ function giveToOwner(folder: string): void {
     lchownSync(join(folder, entry), uid, gid);
 }
 
-async function systemctl(verb: string, ...words: readonly string[]): Promise<void> {
+export async function systemctl(verb: string, ...words: readonly string[]): Promise<void> {
   try {
     await promisify(execFile)('systemctl', [verb, ...words]);
   } catch (error) {
     // The first line is Node's, and repeats the command.
     const [first = '', reason = first] = messageOf(error).trim().split('\n');
+    const unit = words.at(-1) ?? SERVICE;
     const next =
       process.getuid?.() === 0
-        ? `See "journalctl -u ${SERVICE}", fix the cause and run the command again`
+        ? `See "journalctl -u ${unit}", fix the cause and run the command again`
         : 'Run the command as root';
     throw new Problem(
       'ServiceNotStarted',
-      `Cannot ${verb} the service ${SERVICE}: ${reason.replace(/\.$/, '')}. ${next}; it resumes where it stopped.`,
+      `Cannot ${verb} the service ${unit}: ${reason.replace(/\.$/, '')}. ${next}; it resumes where it stopped.`,
       { cause: error },
     );
   }

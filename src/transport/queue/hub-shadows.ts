@@ -5,7 +5,9 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Gate } from '../../base/wire/callers.ts';
+import { handlersOf, type MethodHandler } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
+import type { Rpc } from '../../base/wire/rpc.ts';
 import { OtherHubs } from './other-hubs.ts';
 import type { DeliveryQueue } from './queue.ts';
 import { SecondDisk } from './second-disk.ts';
@@ -18,6 +20,8 @@ export interface HubsOptions {
   readonly others: readonly string[];
   readonly network: Network;
   readonly gate: Gate;
+  /** Further requests that other hubs may send to this endpoint. Each gets the caller's channel. */
+  readonly handlers?: readonly MethodHandler<Rpc>[];
 }
 
 export interface HubShadowsOptions extends HubsOptions {
@@ -61,10 +65,10 @@ export class HubShadows {
   }
 
   start(): void {
-    const { host, others, network, gate, logger } = this.#options;
+    const { host, others, network, gate, handlers = [], logger } = this.#options;
     this.#stopListening = network.listen(shadowEndpoint(host), (channel) => {
       const refusal = gate({ caller: channel.remoteHost, service: SHADOW_SERVICE, roles: shadowCallers });
-      if (refusal === undefined) return this.#holder.accept(channel);
+      if (refusal === undefined) return this.#holder.accept(channel, (rpc) => handlersOf(handlers, gate, rpc));
       logger.warn({ from: channel.remoteHost, reason: refusal.message }, 'a channel was refused');
       channel.close(refusal.message);
     });

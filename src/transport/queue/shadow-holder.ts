@@ -55,8 +55,8 @@ export class ShadowHolder {
     this.#queues = this.#queues.filter((each) => each.storageGroup !== storageGroup);
   }
 
-  /** Accepts a channel from another hub of this cluster. */
-  accept(channel: Channel): void {
+  /** Accepts a channel from another hub of this cluster. `further` has the handlers for other subjects. */
+  accept(channel: Channel, further: (rpc: () => Rpc) => Readonly<Record<string, RpcHandler>>): void {
     const { clock, logger } = this.#options;
     const from = channel.remoteHost;
     const heard = (tell: (queue: KeptQueue, rest: Buffer) => void) => (body: Buffer) => {
@@ -73,7 +73,7 @@ export class ShadowHolder {
     const rpc: Rpc = new Rpc(channel, {
       clock,
       onClose: () => this.#channels.delete(channel),
-      handlers: this.#handlers(from, (sizeBytes) => piecesAt(rpc, sizeBytes)),
+      handlers: { ...further(() => rpc), ...this.#handlers(from, (sizeBytes) => piecesAt(rpc, sizeBytes)) },
       notices: {
         [shadowMethods.arrived]: heard(({ queue }, ids) => queue.shadows.arrived(from, decodeIds(ids))),
         [shadowMethods.atWork]: heard(({ heardMs }) => heardMs.set(from, clock.monotonicMs())),

@@ -1,6 +1,7 @@
 /**
  * Submits a message to rspamd and applies its verdict within the SMTP session. rspamd passes mail that it could not
  * scan for viruses, so that case is treated like an outage: the settings decide whether the mail is deferred.
+ * While this hub's rspamd is down, that of another hub stands in.
  */
 
 import type { Clock } from '../../base/clock.ts';
@@ -16,7 +17,16 @@ import { spamFilterLimits } from '../limits.ts';
 import { type Reply, replies } from '../replies.ts';
 import { type Finding, headersOf, PROBE_HEADERS, probeMessage, readFinding } from './rspamd-protocol.ts';
 import type { ReceivedMessage } from './sender-checks.ts';
-import type { ClientNames, SpamFilter, SpamFilterReport, SpamResult, SpamSession, SpamVerdict } from './spam-filter.ts';
+import type {
+  ClientNames,
+  OtherFilters,
+  Scan,
+  SpamFilter,
+  SpamFilterReport,
+  SpamResult,
+  SpamSession,
+  SpamVerdict,
+} from './spam-filter.ts';
 
 /** `greylist` is only a score: where rspamd does greylist, it says `soft reject` for as long as a sender is to wait. */
 const RESULTS: ReadonlyMap<string, SpamResult> = new Map([
@@ -39,6 +49,7 @@ export interface RspamdFilterOptions {
   /** This hub's fully qualified name. */
   readonly hostName: () => string;
   readonly post: SendWebRequest;
+  readonly others: OtherFilters;
   readonly clientNames: ClientNames;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -52,6 +63,8 @@ export class RspamdFilter implements SpamFilter {
   #probing: Promise<void> | undefined;
   /** The faults that the last probe found. */
   #faults: Pick<SpamFilterReport, Part> = { fault: null, scanFault: null };
+  /** The other hub whose filter has last given a verdict. It is asked first. */
+  #standIn: string | undefined;
   /** The last failure of each part for a real message. If probes pass, the fault affects only messages like it. */
   #missed: Partial<Record<Part, { readonly reason: string; readonly atMs: number }>> = {};
 
@@ -69,7 +82,7 @@ export class RspamdFilter implements SpamFilter {
     const about = { session: session.id, clientAddress, sender, recipients: named, sizeBytes: body.sizeBytes };
     const logger = this.#options.logger.child(about);
     const client = await clientNames(clientAddress);
-    const found = await this.#ask(url, headersOf({ message, recipients, session, client, hostName: hostName() }), body);
+    const found = await this.#askAny(headersOf({ message, recipients, session, client, hostName: hostName() }), body);
     const then = defers ? 'it is deferred' : 'it is accepted';
     if (typeof found === 'string') {
       this.#miss('fault', found);
@@ -116,15 +129,17 @@ export class RspamdFilter implements SpamFilter {
     const { settings, hostName, clock, logger } = this.#options;
     const { spamFilter: url } = settings();
     const message = piecesOf(probeMessage(`${hostName()} ${clock.wallMs()}`));
-    const found = url === '' ? undefined : await this.#ask(url, PROBE_HEADERS, message);
+    const own = url === '' ? undefined : await findingOf(this.#scan(PROBE_HEADERS, message));
+    const found = typeof own === 'string' ? await this.#askOthers(PROBE_HEADERS, message, Infinity) : own;
     const before = this.#faults;
-    this.#faults =
-      typeof found === 'string'
-        ? { fault: `${url}: ${found}`, scanFault: null }
-        : { fault: null, scanFault: found?.scanFault ?? (found?.isSlow === true ? SCAN_HANGS : null) };
+    const relief = found === undefined ? '' : `. The filter of ${this.#standIn} scans this hub's mail meanwhile`;
+    this.#faults = {
+      fault: typeof own === 'string' ? `${url}: ${own}${relief}` : null,
+      scanFault: found?.scanFault ?? (found?.isSlow === true ? SCAN_HANGS : null),
+    };
     for (const part of ['fault', 'scanFault'] as const) {
       const [was, is] = [before[part], this.#faults[part]];
-      if (was !== null || found === undefined) delete this.#missed[part];
+      if (was !== null || own === undefined) delete this.#missed[part];
       const what = part === 'fault' ? 'spam filter: it' : 'spam filter: its virus scan';
       if (was === null && is !== null) logger.error({ reason: is }, `${what} fails`);
       if (was !== null && is === null && this.#faults.fault === null) logger.info({}, `${what} fails no more`);
@@ -145,16 +160,48 @@ export class RspamdFilter implements SpamFilter {
     return this.#faults[part] ?? `for a message in the last ${missedMs / MINUTE_MS} minutes: ${missed.reason}`;
   }
 
-  /** Returns rspamd's finding, or the reason why there is none. */
-  async #ask(url: string, headers: Record<string, string>, body: Pieces): Promise<Finding | string> {
-    const { timeoutMs, maxResponseBytes } = spamFilterLimits;
-    try {
-      const request = { url: new URL('/checkv2', url).href, method: 'POST', isDirect: true } as const;
-      return readFinding(await this.#options.post({ ...request, headers, body, timeoutMs, maxResponseBytes }));
-    } catch (error) {
-      return messageOf(error);
-    }
+  /** For another hub. It fails at once while this filter is down, so that a hanging one does not delay that hub. */
+  readonly scanForOther: Scan = async (headers, body) => {
+    if (this.#faults.fault !== null) throw new Error('the filter of this hub fails too');
+    return await this.#scan(headers, body);
+  };
+
+  /** Returns the finding of any hub's filter, or the reason why this hub's gives none. */
+  async #askAny(...request: Parameters<Scan>): Promise<Finding | string> {
+    const askOthers = () => this.#askOthers(...request, spamFilterLimits.otherHubs);
+    // A filter that is known to fail comes last, because it may hang.
+    const isDown = this.#faults.fault !== null;
+    const found = (isDown ? await askOthers() : undefined) ?? (await findingOf(this.#scan(...request)));
+    return typeof found === 'string' && !isDown ? ((await askOthers()) ?? found) : found;
   }
+
+  async #askOthers(headers: Parameters<Scan>[0], body: Pieces, most: number): Promise<Finding | undefined> {
+    const { others } = this.#options;
+    const hubs = others
+      .hubs()
+      .toSorted((one, other) => Number(other === this.#standIn) - Number(one === this.#standIn));
+    for (const hub of hubs.slice(0, most)) {
+      const found = await findingOf(others.scanAt(hub, headers, body));
+      if (typeof found === 'string') continue;
+      this.#standIn = hub;
+      return found;
+    }
+    return undefined;
+  }
+
+  readonly #scan: Scan = async (headers, body) => {
+    const { timeoutMs, maxResponseBytes } = spamFilterLimits;
+    const url = new URL('/checkv2', this.#options.settings().spamFilter).href;
+    return await this.#options.post({
+      url,
+      method: 'POST',
+      isDirect: true,
+      headers,
+      body,
+      timeoutMs,
+      maxResponseBytes,
+    });
+  };
 
   #follow(found: Finding, result: SpamResult, logger: Logger): SpamVerdict {
     const { action, score, required, reason, virus } = found;
@@ -170,6 +217,11 @@ export class RspamdFilter implements SpamFilter {
     const subject = action === 'rewrite subject' ? found.subject : undefined;
     return { kind: 'judged', status, subject, ...(result !== 'clean' && { quarantine: causeOf(found, result) }) };
   }
+}
+
+/** Returns rspamd's finding, or the reason why there is none. */
+function findingOf(response: ReturnType<Scan>): Promise<Finding | string> {
+  return response.then(readFinding).catch(messageOf);
 }
 
 function causeOf({ virus, score }: Finding, result: SpamResult): QuarantineCause {

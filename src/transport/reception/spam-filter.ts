@@ -1,5 +1,7 @@
 /** The port for the spam filter, which judges mail from outside. */
 
+import type { Pieces } from '../../base/pieces.ts';
+import type { WebResponse } from '../../base/wire/web-request.ts';
 import type { QuarantineCause } from '../../mail/quarantine/envelope.ts';
 import type { Reply } from '../replies.ts';
 import type { ReceivedMessage } from './sender-checks.ts';
@@ -26,6 +28,18 @@ export interface SpamSession {
 export interface SpamFilter {
   /** `recipients` are as in the envelope. Resolves within seconds, and never rejects. */
   judge(message: ReceivedMessage, recipients: readonly string[], session: SpamSession): Promise<SpamVerdict>;
+}
+
+/** Submits a message to rspamd, and returns its response unparsed. */
+export type Scan = (
+  headers: Readonly<Record<string, string>>,
+  body: Pieces,
+) => Promise<Pick<WebResponse, 'status' | 'text'>>;
+
+/** The filters of the other hubs. */
+export interface OtherFilters {
+  hubs(): readonly string[];
+  scanAt(hub: string, ...request: Parameters<Scan>): ReturnType<Scan>;
 }
 
 export type ClientName =

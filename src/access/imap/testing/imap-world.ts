@@ -9,7 +9,7 @@ import { SeededRandom } from '../../../base/random.ts';
 import { openMemoryFile } from '../../../base/testing/memory-file.ts';
 import { INBOX } from '../../../mail/mailbox-name.ts';
 import { parseMessage } from '../../../mail/message/mime.ts';
-import { Account, type FilingListener } from '../../../mailbox/account/account.ts';
+import { Account } from '../../../mailbox/account/account.ts';
 import { accountLimits } from '../../../mailbox/account/limits.ts';
 import type { SearchReader } from '../../../mailbox/account/search-reader.ts';
 import { SessionScheduler } from '../../../mailbox/account/session-scheduler.ts';
@@ -97,7 +97,6 @@ export interface ClientOptions {
   readonly onRest?: (state: ReportedResumeState) => void;
   readonly connectionId?: Buffer;
   readonly uploads?: UploadSpace;
-  readonly teacher?: FilingListener;
   readonly sliceMs?: number;
   /** If absent, the session gets a scheduler of its own. */
   readonly turns?: SessionScheduler;
@@ -118,14 +117,14 @@ export class Client {
   #received: Buffer[] = [];
 
   constructor(world: ImapWorld, options: ClientOptions = {}) {
-    const { store = world.store, mailboxId = world.mailboxId, sliceMs = accountLimits.sliceMs, teacher } = options;
+    const { store = world.store, mailboxId = world.mailboxId, sliceMs = accountLimits.sliceMs } = options;
     const yieldTurn = async (): Promise<void> => {
       this.turnsYielded++;
       await nextTurn();
     };
     const turns = options.turns ?? new SessionScheduler({ clock: world.clock, sliceMs, yieldTurn });
     this.session = new ImapSession({
-      account: new Account({ ...world, store, mailboxId, turns, teacher }),
+      account: new Account({ ...world, store, mailboxId, turns }),
       recent: world.recent,
       structures: world.structures,
       clock: world.clock,

@@ -261,14 +261,14 @@ test('transport: defaults of 2007; set, warned of when one message would push al
     MaxSendSize: '50MB',
   });
   const defaults = { MaxDumpsterSizePerStorageGroup: '18MB', MaxDumpsterTime: '7.00:00:00', ...times };
-  assert.deepEqual(await shown(), { ...defaults, CheckSenders: true, SpamFilter: null });
+  assert.deepEqual(await shown(), { ...defaults, CheckSenders: true, SpamFilter: null, SpamFilterConfigured: false });
   await run(cluster, 'Set-TransportConfig', { MaxDumpsterSizePerStorageGroup: '20MB' });
   assert.match(cluster.progress.join(), /one of 50MB pushes the others out\. 75MB is enough/);
   await run(cluster, 'Set-TransportConfig', { MaxDumpsterTime: '12h', CheckSenders: false });
   const SpamFilter = 'http://127.0.0.1:11333';
   await run(cluster, 'Set-TransportConfig', { SpamFilter });
   const changed = { MaxDumpsterSizePerStorageGroup: '20MB', MaxDumpsterTime: '12:00:00', ...times };
-  assert.deepEqual(await shown(), { ...changed, CheckSenders: false, SpamFilter });
+  assert.deepEqual(await shown(), { ...changed, CheckSenders: false, SpamFilter, SpamFilterConfigured: true });
   await run(cluster, 'Set-TransportConfig', { SpamFilter: 'None' });
   assert.equal((await shown())?.['SpamFilter'], null);
   await assert.rejects(run(cluster, 'Set-TransportConfig', { SpamFilter: 'rspamd' }), { code: 'ParameterInvalid' });

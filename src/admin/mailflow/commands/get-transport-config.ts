@@ -4,6 +4,7 @@ import { declareCommand } from '../../command.ts';
 import { printDuration } from '../../parameters/quantities.ts';
 import { settingColumns, shownSettings } from '../../parameters/setting-parameters.ts';
 import { sendingTimes } from '../sending-times.ts';
+import { isFilterConfigured } from '../spam-filter.ts';
 
 export const getTransportConfig = declareCommand({
   name: 'Get-TransportConfig',
@@ -13,6 +14,12 @@ export const getTransportConfig = declareCommand({
   permission: 'View-Only Administrator',
   columns: [
     ...settingColumns(hubSettings),
+    {
+      name: 'SpamFilterConfigured',
+      type: 'boolean',
+      description:
+        'Whether -SpamFilter was ever set, also to none. Until then, setup and join look for a local rspamd.',
+    },
     { name: 'DelayNotificationTimeout', type: 'text', description: 'When the sender gets a delay notification.' },
     { name: 'MessageExpirationTimeout', type: 'text', description: 'When outgoing mail expires and bounces.' },
     ...settingColumns(smtpConnectionSettings),
@@ -26,6 +33,7 @@ export const getTransportConfig = declareCommand({
     return [
       {
         ...shownSettings(hubSettings, transport),
+        SpamFilterConfigured: isFilterConfigured(transport),
         DelayNotificationTimeout: times === undefined ? null : printDuration(times.delayedAfterMs),
         MessageExpirationTimeout: times === undefined ? null : printDuration(times.expiresAfterMs),
         ...shownSettings(smtpConnectionSettings, transport?.connections),

@@ -57,8 +57,8 @@ export const setTransportConfig = declareCommand({
     },
     { line: 'Set-TransportConfig -CheckSenders:false', what: 'For when an upstream server already does that.' },
     {
-      line: 'Set-TransportConfig -SpamFilter http://127.0.0.1:11333',
-      what: 'Uses the rspamd that runs on each hub.',
+      line: 'Set-TransportConfig -SpamFilter http://127.0.0.1:11333 -SpamFilterController http://127.0.0.1:11334',
+      what: 'Uses and trains the rspamd that runs on each hub.',
     },
     {
       line: 'Set-TransportConfig -SpamFilterController http://filter.example.org:11334 -SpamFilterPassword',

@@ -107,7 +107,7 @@ export function SpamPage() {
     <>
       <PageHead
         title="Spam"
-        about="Incoming mail is scanned for spam and viruses by rspamd, which you install separately."
+        about="Incoming mail is scanned for spam and viruses by rspamd, which learns from the Junk folders."
       >
         {mayTrack && (
           <a class="button" href={addressOf('tracking', '', { EventId: 'REJECT' })}>

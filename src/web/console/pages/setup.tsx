@@ -116,7 +116,7 @@ function useMailSteps(picture: ClusterOverview, useRows: UseRows): readonly Step
     ['Get a certificate for the host name', internet && isCertified, hostName && start(enableAcme())],
     [
       'Connect a spam filter',
-      transport && Boolean(transport['SpamFilter']),
+      transport && transport['SpamFilterConfigured'] === true,
       transport && start(editSpamFilter(transport)),
     ],
   ];

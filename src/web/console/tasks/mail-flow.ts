@@ -161,12 +161,17 @@ function transportTask(what: string, fields: readonly FieldSpec[]): (config: Row
 }
 
 export const editSpamFilter = transportTask('spam filter', [
-  { name: 'SpamFilter', label: 'rspamd URL', help: 'For example http://127.0.0.1:11333.', cleared: 'none' },
+  {
+    name: 'SpamFilter',
+    label: 'rspamd URL',
+    help: 'For example http://127.0.0.1:11333. Enter none if a gateway filters the mail.',
+    cleared: 'none',
+  },
   { name: 'SpamFilterFailureAction', choices: { Pass: 'Accept mail unfiltered', Defer: 'Defer mail' } },
   {
     name: 'SpamFilterController',
     label: 'Controller URL',
-    help: 'Trains rspamd with the messages that users move into or out of Junk.',
+    help: 'Trains rspamd with the messages that users move into or out of Junk. For example http://127.0.0.1:11334.',
     cleared: 'none',
   },
   { name: 'SpamFilterPassword', label: 'Controller password' },
