@@ -66,6 +66,9 @@ export const neededLevel = {
   // The request by which a hub uses [another hub's filter](docs/guide/spam-and-viruses.md#when-the-filter-fails).
   // Below: a hub of the last release neither scans for others nor asks them.
   filterRelay: 10,
+  // The requests by which users see and release [their quarantined spam](docs/guide/spam-quarantine.md#what-users-see).
+  // Below: their page says that the upgrade is not finished.
+  ownQuarantine: 10,
   // The restore of one folder from a backup. Below: `Restore-Mailbox -Folder` is refused.
   folderRestore: 10,
   // Phones, titles and photos in the [global address list](docs/guide/staff-directory.md). Below: `Set-User` and

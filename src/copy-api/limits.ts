@@ -36,6 +36,8 @@ export const directoryLimits = {
   maxAcceptedSenders: 100,
   /** Messages of the spam quarantine that one request reads. */
   quarantinedAPage: 100,
+  /** The newest of a user's held messages that her page lists. A search reaches the older ones. */
+  ownQuarantined: 300,
   /** A page of references ends with the owner that reaches this many. */
   referencesAPage: 5_000,
   /** How often a hub asks again for a mailbox that is being moved, and for how long after it accepted the mail. */

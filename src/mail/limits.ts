@@ -123,6 +123,9 @@ export const MAX_LIST_ENTRIES = 20_000;
 export const MAX_USER_LIST_ENTRIES = 1_000;
 /** The results of sender lists in a trace, which must also hold the longest authentication results. */
 export const MAX_LIST_FINDINGS_BYTES = 600;
+/** The filter's checks that a spam status names, and the length of each name. It travels in the trace too. */
+export const MAX_SPAM_TESTS = 5;
+export const MAX_SPAM_NAME_CHARACTERS = 48;
 
 /** One criterion of Search-Mailbox. */
 export const MAX_CRITERION_CHARACTERS = 1_000;

@@ -43,6 +43,7 @@ import { listAddresses, mailHandlers } from './handlers/mail-handlers.ts';
 import { mergeHandlers } from './handlers/merge-handlers.ts';
 import { moveHandlers } from './handlers/move-handlers.ts';
 import { outboxHandlers } from './handlers/outbox-handlers.ts';
+import { ownQuarantineHandlers, quarantineScopeHandler } from './handlers/own-quarantine-handlers.ts';
 import { ownerHandler } from './handlers/owner-handlers.ts';
 import { placementHandlers } from './handlers/placement-handlers.ts';
 import { profileHandlers } from './handlers/profile-handlers.ts';
@@ -105,7 +106,7 @@ export const copyHandlers: readonly CopyHandler[] = [
   ...reviewHandlers,
   ...retentionHandlers,
   ...accountHandlers,
-  ownerHandler(accountHandlers),
+  ownerHandler([...accountHandlers, quarantineScopeHandler]),
   pinnedHandler(accountHandlers),
   ...mergeHandlers,
   ...importHandlers,
@@ -118,6 +119,7 @@ export const copyHandlers: readonly CopyHandler[] = [
   ...submissionHandlers,
   ...quarantineHandlers,
   ...lessonHandlers,
+  ...ownQuarantineHandlers,
   ...settingsHandlers,
 ];
 

@@ -34,6 +34,12 @@ export const selfServiceSettings = {
     byDefault: '',
     description: 'The web page on which users of an LDAP directory change their password; none shows no link.',
   },
+  showsQuarantine: {
+    name: 'SpamQuarantineEnabled',
+    kind: 'truth',
+    byDefault: true,
+    description: 'true: users see and release their own spam in the spam quarantine. false: only administrators do.',
+  },
   confirmsPassword: {
     name: 'RequirePasswordConfirmation',
     kind: 'truth',

@@ -28,6 +28,9 @@ export const DISCOVERY_INDEX_ROWS = 2_000;
 
 /** The purges whose criteria are kept: for each mailbox, for each customer's mailboxes, and for all mailboxes. */
 export const REMEMBERED_PURGES = 100;
+
+/** A quarantine's index of recipients is rebuilt when it exceeds twice the folder's messages by `spareMessages`. */
+export const QUARANTINE_INDEX = { messagesAStep: 100, spareMessages: 1_000 };
 /** After a failover, the new host's clock may be a little behind the date of a purge. */
 export const MAX_PURGE_AHEAD_MS = MINUTE_MS;
 

@@ -100,7 +100,16 @@ export interface MailStore {
   /** Cached reads, for commands that cover whole folders. */
   readonly stored: Pick<
     StoredMessages,
-    'flags' | 'savedMs' | 'copyBody' | 'pieces' | 'checkBody' | 'uncheckedHeader' | 'columns' | 'prefetch' | 'readAhead'
+    | 'flags'
+    | 'contents'
+    | 'savedMs'
+    | 'copyBody'
+    | 'pieces'
+    | 'checkBody'
+    | 'uncheckedHeader'
+    | 'columns'
+    | 'prefetch'
+    | 'readAhead'
   >;
   /** Mailboxes that are being moved to and from other storage groups. */
   readonly departing: DepartingMailboxes;

@@ -16,6 +16,7 @@ import { ObjectRows } from './collections/object-rows.ts';
 import { RemovedNames } from './collections/removed-names.ts';
 import type { Database, Prepared, Tally } from './database/database.ts';
 import { FOLDER_COUNT, FOLDER_UID_TOTAL, folderOf, messageOf } from './database/mail-rows.ts';
+import { missingMigrations } from './database/migrations.ts';
 import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
 import { SCHEMA_VERSION } from './database/schema.ts';
 import { PurgeRows } from './discovery/purge-rows.ts';
@@ -166,6 +167,11 @@ export class Queries {
   /** Whether the schema is newer than that of the first release. */
   get isMigrated(): boolean {
     return this.#database.schemaVersion > SCHEMA_VERSION;
+  }
+
+  /** Whether the cluster has reached this format level. The level must have a migration. */
+  hasLevel(level: number): boolean {
+    return missingMigrations(this.#database.schemaVersion, level).length === 0;
   }
 
   get tally(): Readonly<Tally> {

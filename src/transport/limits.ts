@@ -205,6 +205,9 @@ export const unansweredLimits = {
   maxAgeMs: 12 * HOUR_MS,
 };
 
+/** The search for rspamd's threshold: its range in tenths of a point, its duration, and how long its result is used. */
+export const thresholdLimits = { maxTenths: 1_024, searchMs: 5_000, keptMs: MINUTE_MS };
+
 export const spamFilterLimits = {
   /** Above the 8 seconds after which rspamd answers with what it has. */
   timeoutMs: 10_000,

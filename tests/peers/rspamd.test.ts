@@ -23,7 +23,7 @@ import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
 
 const skip = skipWithout(['rspamd', 'clamd', 'redis-server', 'chromium']);
-const CLEAN = 'No, score=0.0 required=15.0';
+const CLEAN = 'No, score=0.0';
 let rspamd: Rspamd;
 
 before(async () => {
@@ -78,7 +78,9 @@ test('rspamd: is told who brings a message: only a client without a confirmed na
   for (const clientAddress of ['192.0.2.1', '::ffff:192.0.2.1', '2001:db8::2a'])
     assert.equal(await judge(letter(), { clientAddress }), CLEAN, clientAddress);
   for (const clientAddress of ['192.0.2.2', '192.0.2.3', '2001:db8::2b'])
-    assert.equal(await judge(letter(), { clientAddress }), 'No, score=2.5 required=15.0', clientAddress);
+    assert.equal(await judge(letter(), { clientAddress }), 'No, score=2.5', clientAddress);
+  const unnamed = await judge(letter('X-Points: 4'), { clientAddress: '192.0.2.3' });
+  assert.equal(unnamed, 'Yes, score=6.5 required=6.0 tests=AS_ASKED:4.0,HFILTER_HOSTNAME_UNKNOWN:2.5');
   rspamd.dns.isSilent = true;
   assert.equal(await judge(letter(), { clientAddress: '192.0.2.4' }), CLEAN, 'our DNS is silent');
   rspamd.dns.isSilent = false;
@@ -94,13 +96,13 @@ test('rspamd: is told who brings a message: only a client without a confirmed na
 test('rspamd: each of its actions: followed and counted; what nobody gets is logged', { skip }, async () => {
   const { judge, filter, events } = filterStory();
   for (const [field, outcome] of [
-    ['X-Points: 0', /^No, score=0\.0 /],
-    ['X-Points: 5', /^No, score=5\.0 /],
-    ['X-Points: 7', /^Yes, score=7\.0 /],
+    ['X-Points: 0', /^No, score=0\.0$/],
+    ['X-Points: 5', /^No, score=5\.0$/],
+    ['X-Points: 7', /^Yes, score=7\.0 required=6\.0 tests=AS_ASKED:7\.0$/],
     ['X-Points: 9', /^Yes, score=9\.0 /],
     ['X-Points: 16', /^550 5\.7\.1 The message was classified as spam$/],
     ['X-Action: soft reject', /^451 4\.7\.1 /],
-    ['X-Action: quarantine', /^Yes, /],
+    ['X-Action: quarantine', /^Yes, score=0\.0 forced=true$/],
     ['X-Action: discard', /^250 /],
     ['X-Action: phishing', /^No, /],
   ] as const)
@@ -233,6 +235,7 @@ test('rspamd: beside a cluster', { skip }, async (t) => {
       /^REJECT .*discarded/m,
       /^RECEIVE .*spam: Yes, score=9/m,
       /^DELIVER Junk/m,
+      /^RULE .*in Junk, because the spam filter has given it [\d.]+ points.*AS_ASKED/m,
     ]);
   });
 

@@ -77,6 +77,7 @@ test('self-service settings: the link for passwords is one of the web, or none',
     DavEnabled: false,
     UsePort443: false,
     ChangePasswordUrl: 'https://id.example.test/password?next=1',
+    SpamQuarantineEnabled: true,
     RequirePasswordConfirmation: true,
   });
   await set('none');

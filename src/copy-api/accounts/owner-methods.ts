@@ -9,6 +9,7 @@ import { mailAddress as address, text } from '../../base/wire/schemas.ts';
 import { byCommands, mailboxGuid } from '../copy-protocol.ts';
 import { directoryLimits as limits } from '../limits.ts';
 import { messageMethods } from '../mailboxes/message-methods.ts';
+import { ownQuarantineMethods } from '../mailboxes/own-quarantine-methods.ts';
 import { ruleMethods } from '../mailboxes/rule-methods.ts';
 import { recipientMethods } from '../recipients/recipient-methods.ts';
 import { accessMethods } from './access-methods.ts';
@@ -58,4 +59,5 @@ export const ownerMethods = {
   deletedItems: messageMethods.deletedItems,
   deletedItemPage: messageMethods.deletedItemPage,
   restoreItems: messageMethods.restoreItems,
+  quarantineScope: ownQuarantineMethods.scope,
 };

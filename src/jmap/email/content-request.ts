@@ -20,7 +20,14 @@ export const SUMMARY_PROPERTIES = [
   'header:Priority:asText',
 ];
 export const DEFAULT_CONTENT_PROPERTIES = [...DEFAULT_SUMMARY, 'bodyValues', 'textBody', 'htmlBody', 'attachments'];
-const EMAIL_PROPERTIES = new Set([...METADATA_PROPERTIES, ...DEFAULT_CONTENT_PROPERTIES, 'headers', 'bodyStructure']);
+export const JUNK_REASON = 'holdfastJunkReason';
+const EMAIL_PROPERTIES = new Set([
+  ...METADATA_PROPERTIES,
+  ...DEFAULT_CONTENT_PROPERTIES,
+  'headers',
+  'bodyStructure',
+  JUNK_REASON,
+]);
 const BODY_PROPERTIES = 'hasAttachment preview bodyValues textBody htmlBody attachments bodyStructure'.split(' ');
 const DEFAULT_PART_PROPERTIES = 'partId blobId size name type charset disposition cid language location'.split(' ');
 const PART_PROPERTIES = new Set([...DEFAULT_PART_PROPERTIES, 'headers', 'subParts']);

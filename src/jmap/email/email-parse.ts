@@ -13,6 +13,7 @@ import {
   ContentRequest,
   contentArguments,
   DEFAULT_CONTENT_PROPERTIES,
+  JUNK_REASON,
   METADATA_PROPERTIES,
 } from './content-request.ts';
 import { EmailContent } from './email-content.ts';
@@ -40,7 +41,10 @@ export const emailParse = defineJmapMethod('Email/parse', {
       const metadata: JsonObject = { blobId, size: bytes.sizeBytes };
       const email: Record<string, unknown> = {};
       for (const name of new Set(properties))
-        email[name] = METADATA_PROPERTIES.includes(name) ? (metadata[name] ?? null) : await content.property(name);
+        email[name] =
+          METADATA_PROPERTIES.includes(name) || name === JUNK_REASON
+            ? (metadata[name] ?? null)
+            : await content.property(name);
       parsed.set(blobId, email);
     }
     const emails = objectOrNull(parsed);

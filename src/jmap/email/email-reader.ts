@@ -8,8 +8,9 @@ import { blobIdOf, shownEmail } from '../content/stored-email.ts';
 import { isObject, type JsonObject, printUtcDate } from '../core/json.ts';
 import type { AccountContext } from '../core/method.ts';
 import { printAhead } from '../core/printed-json.ts';
-import { type ContentRequest, isBodyProperty, SUMMARY_PROPERTIES } from './content-request.ts';
+import { type ContentRequest, isBodyProperty, JUNK_REASON, SUMMARY_PROPERTIES } from './content-request.ts';
 import { EmailContent } from './email-content.ts';
+import { storedJunkReason } from './junk-reason.ts';
 import { MAX_SUMMARY_BYTES, SUMMARY_CACHE_BYTES } from './limits.ts';
 
 interface Summary {
@@ -50,6 +51,7 @@ export class EmailReader {
   async read(email: Email, properties: readonly string[], request: ContentRequest): Promise<JsonObject> {
     const result: Record<string, unknown> = this.metadata(email);
     Object.assign(result, this.#summaries.get(email.bodyId)?.values);
+    if (properties.includes(JUNK_REASON)) result[JUNK_REASON] = await storedJunkReason(this.#context, email.bodyId);
     const missing = properties.filter((name) => result[name] === undefined);
     if (missing.length === 0) return result;
     const { account } = this.#context;

@@ -6,6 +6,7 @@
 import * as v from 'valibot';
 import { deliveryLimits } from '../transit/delivery.ts';
 import { type DeliveryTrace, encodeTrace } from '../transit/delivery-trace.ts';
+import { parseSpamStatus } from '../transit/spam-status.ts';
 
 /** `Spam`: the filter's verdict for Junk. `HighConfSpam`: its action `quarantine`. */
 export const quarantineTypes = ['Spam', 'HighConfSpam', 'Malware', 'Dmarc', 'TransportRule'] as const;
@@ -42,6 +43,11 @@ export function envelopeIn(trace: string): QuarantineEnvelope | undefined {
   if (at === -1 || /[\t\n]/.test(trace.slice(at + 1))) return undefined;
   const parsed = v.safeParse(lineSchema, trace.slice(at + MARK.length));
   return parsed.success ? parsed.output : undefined;
+}
+
+/** Whether the filter's verdict is the only cause. Spam that fails an unenforced DMARC policy has the type of spam. */
+export function isOnlySpam({ type, isOutgoing }: QuarantineEnvelope, { spam }: DeliveryTrace): boolean {
+  return (type === 'Spam' || type === 'HighConfSpam') && !isOutgoing && parseSpamStatus(spam)?.failsDmarc === false;
 }
 
 /** Distributes the recipients over as many traces as they need. */

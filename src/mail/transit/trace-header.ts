@@ -20,6 +20,8 @@ export interface TracedDelivery {
   readonly results?: string | undefined;
   /** The spam filter's verdict. */
   readonly spam?: string | undefined;
+  /** Why this copy is filed into Junk (junk-reason.ts). */
+  readonly junk?: string | undefined;
 }
 
 export function traceFields({
@@ -28,12 +30,14 @@ export function traceFields({
   received,
   results = '',
   spam = '',
+  junk = '',
 }: TracedDelivery): readonly TraceField[] {
   return [
     { name: 'Return-Path', value: `<${sender}>` },
     { name: 'Delivered-To', value: recipient },
     { name: 'Authentication-Results', value: results },
     { name: 'X-Spam-Status', value: spam },
+    { name: 'X-Junk-Reason', value: junk },
     { name: 'Received', value: received },
   ];
 }
@@ -74,7 +78,7 @@ function cleaned(value: string): string {
 
 const FIELD_END = String.raw`[^\r\n]*\r?\n(?:[ \t][^\r\n]*\r?\n)*`;
 const DELIVERED = new RegExp(
-  `^Return-Path:${FIELD_END}Delivered-To:${FIELD_END}(?:(?:Authentication-Results|X-Spam-Status):${FIELD_END})*Received:${FIELD_END}(?:Comments:\\r?\\n(?=[ \\t]))?`,
+  `^Return-Path:${FIELD_END}Delivered-To:${FIELD_END}(?:(?:Authentication-Results|X-Spam-Status):${FIELD_END})*(?:X-Junk-Reason:(${FIELD_END}))?Received:${FIELD_END}(?:Comments:\\r?\\n(?=[ \\t]))?`,
 );
 
 /**
@@ -84,6 +88,11 @@ const DELIVERED = new RegExp(
 export function behindTraceHeader(shown: Buffer): Buffer | undefined {
   const header = DELIVERED.exec(shown.toString('latin1', 0, MAX_TRACE_HEADER_BYTES))?.[0];
   return header === undefined ? undefined : shown.subarray(header.length);
+}
+
+/** The value of X-Junk-Reason. A sender's own field of that name comes after our Received field, and is not found. */
+export function junkFieldIn(shown: Buffer): string | undefined {
+  return DELIVERED.exec(shown.toString('latin1', 0, MAX_TRACE_HEADER_BYTES))?.[1];
 }
 
 /** A short text needs no count: UTF-8 has at most three bytes for each of its units. */

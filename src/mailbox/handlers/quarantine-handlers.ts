@@ -9,10 +9,10 @@ import { type ContentFilterConfig, contentFilterPart } from '../../mail/policy/c
 import { policySettingName } from '../../mail/policy/policy-part.ts';
 import { inertField, inertLine, inertPreview } from '../../mail/quarantine/inert-text.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
-import { trackOutcomes } from '../../mail/transit/tracking.ts';
+import { type RecipientOutcome, trackOutcomes } from '../../mail/transit/tracking.ts';
 import type { Mailbox } from '../../store/mail-types.ts';
 import type { HeldMessage } from '../../store/spam-quarantine/spam-quarantine.ts';
-import { type CopyHandler, type CopyStore, committed, mailboxAt } from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed, mailboxAt, type Served } from '../committed.ts';
 
 const OUTCOMES = {
   release: { kind: 'QUEUE', detail: 'released from the spam quarantine' },
@@ -35,24 +35,45 @@ export const quarantineHandlers: readonly CopyHandler[] = [
     return held === undefined ? [] : [describe(store, held)];
   }),
   committed(quarantineMethods.preview, (store, id) => {
-    const row = store.spamQuarantine.find(id)?.row;
-    if (row === undefined) return null;
-    const subarray = (start: number, end: number): Buffer => store.body(row.bodyId, start, end);
-    return inertPreview({ length: row.sizeBytes, subarray }, store.structure(row.bodyId));
+    const held = store.spamQuarantine.find(id);
+    return held === undefined ? null : previewOf(store, held);
   }),
-  committed(quarantineMethods.settle, async (store, { id, action, recipients }, { track }) => {
-    const held = await store.spamQuarantine[action](id, recipients);
-    if (held === undefined) return [];
-    await store.settled();
-    const settled = held.recipients.map(({ reference }) => reference);
-    trackOutcomes(
-      track,
-      held,
-      settled.map((recipient) => ({ recipient, ...OUTCOMES[action] })),
-    );
-    return settled;
-  }),
+  committed(quarantineMethods.settle, (store, { id, action, recipients }, served) =>
+    settle(served, store.spamQuarantine[action](id, recipients), OUTCOMES[action]),
+  ),
 ];
+
+/** Tracks a release or a deletion once it is committed, and returns the recipients that it has settled. */
+export async function settle(
+  { store, track }: Served,
+  change: Promise<HeldMessage | undefined>,
+  outcome: Omit<RecipientOutcome, 'recipient'>,
+): Promise<string[]> {
+  const held = await change;
+  if (held === undefined) return [];
+  await store.settled();
+  const settled = held.recipients.map(({ reference }) => reference);
+  trackOutcomes(
+    track,
+    held,
+    settled.map((recipient) => ({ recipient, ...outcome })),
+  );
+  return settled;
+}
+
+export function previewOf(store: CopyStore, { row }: HeldMessage) {
+  const subarray = (start: number, end: number): Buffer => store.body(row.bodyId, start, end);
+  return inertPreview({ length: row.sizeBytes, subarray }, store.structure(row.bodyId));
+}
+
+export function ageLimitOf(store: CopyStore, { folder }: HeldMessage): number {
+  return store.settings.of(folder.mailboxId).quarantineAgeLimitMs ?? 0;
+}
+
+export function contentFilterOf(store: CopyStore): ContentFilterConfig {
+  const [setting] = store.outbox.settings.policy(policySettingName(contentFilterPart.name));
+  return setting === undefined ? contentFilterPart.empty : JSON.parse(setting.value);
+}
 
 function describe(store: CopyStore, held: HeldMessage): QuarantinedMessage {
   const { type, reason, sizeBytes, isOutgoing } = held.envelope;
@@ -68,14 +89,13 @@ function describe(store: CopyStore, held: HeldMessage): QuarantinedMessage {
     subject: inertField(subject),
     messageId: inertField(messageId),
     sizeBytes,
-    ageLimitMs: store.settings.of(held.folder.mailboxId).quarantineAgeLimitMs ?? 0,
+    ageLimitMs: ageLimitOf(store, held),
   };
 }
 
 function isInUse(store: CopyStore, { id, guid }: Mailbox): boolean {
   if (store.settings.of(id).quarantineAgeLimitMs === undefined) return false;
-  const [setting] = store.outbox.settings.policy(policySettingName(contentFilterPart.name));
-  if (setting !== undefined && (JSON.parse(setting.value) as ContentFilterConfig).mailbox?.guid === guid) return true;
+  if (contentFilterOf(store).mailbox?.guid === guid) return true;
   const { messages, next } = store.spamQuarantine.page(id, directoryLimits.quarantinedAPage);
   return messages.length > 0 || next !== null;
 }

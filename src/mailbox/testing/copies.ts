@@ -16,7 +16,7 @@ export const HOSTS = ['node1', 'node2'] as const;
 
 export type CopyHost = (typeof HOSTS)[number];
 
-type MoreOptions = Pick<CopyServiceOptions, 'site' | 'dav' | 'attachments'>;
+type MoreOptions = Pick<CopyServiceOptions, 'site' | 'dav' | 'attachments' | 'track'>;
 
 export class Copies {
   readonly network: MemoryNetwork;

@@ -12,8 +12,9 @@ import { domainOf } from '../../mail/transit/outgoing/outgoing.ts';
 import type { Mailbox } from '../mail-types.ts';
 import type { Queries } from '../queries.ts';
 
-interface ListVerdict {
-  readonly isBlocked: boolean;
+export interface ListVerdict {
+  /** Absent if the sender is allowed. */
+  readonly blockedBy?: 'domain-block-list' | 'user-block-list';
   /** For message tracking. */
   readonly note: string;
 }
@@ -39,16 +40,16 @@ export class ListedSenders {
   /** `name`: the address in RCPT. Undefined if no list changes anything. */
   verdictFor(mailbox: Mailbox, name: string): ListVerdict | undefined {
     if (this.isListedByDomain('blocked', name, mailbox.address))
-      return { isBlocked: true, note: "the sender is on the block list of the recipient's domain" };
+      return { blockedBy: 'domain-block-list', note: "the sender is on the block list of the recipient's domain" };
     const own = originOf(this.#trace) === 'ourselves' ? undefined : this.#queries.settings.senderLists(mailbox);
     const blocked = own?.blocked(this.#claimedIdentity());
-    if (blocked !== undefined) return { isBlocked: true, note: `${blocked} is on the user's block list` };
+    if (blocked !== undefined) return { blockedBy: 'user-block-list', note: `${blocked} is on the user's block list` };
     if (this.isListedByDomain('allowed', name, mailbox.address))
-      return { isBlocked: false, note: "the sender is on the allow list of the recipient's domain" };
+      return { note: "the sender is on the allow list of the recipient's domain" };
     const author = this.#trace.lists?.author;
     if (author === undefined) return undefined;
     const allowed = own?.allowed({ ...this.#claimedIdentity(), entries: entriesFor(author) });
-    return allowed === undefined ? undefined : { isBlocked: false, note: `${allowed} is on the user's allow list` };
+    return allowed === undefined ? undefined : { note: `${allowed} is on the user's allow list` };
   }
 
   #claimedIdentity(): SenderIdentity {

@@ -24,13 +24,14 @@ import {
   sizeOf,
 } from '../../mail/transit/delivery.ts';
 import { decodeTrace, type OnwardChecks } from '../../mail/transit/delivery-trace.ts';
+import { explainJunk, junkReasonOf, printJunkField } from '../../mail/transit/junk-reason.ts';
 import { MAX_FALLBACK_RECIPIENTS } from '../../mail/transit/outgoing/fallbacks.ts';
 import { domainOf } from '../../mail/transit/outgoing/outgoing.ts';
 import type { Fallback } from '../../mail/transit/outgoing/outgoing-message.ts';
 import { isTaggedForm } from '../../mail/transit/recipient-names.ts';
 import { addressIn, guidIn, isKeeper, referenceTo } from '../../mail/transit/recipient-reference.ts';
 import { saysSpam } from '../../mail/transit/spam-status.ts';
-import { printTraceHeader, traceFields } from '../../mail/transit/trace-header.ts';
+import { printTraceHeader, type TraceField, traceFields } from '../../mail/transit/trace-header.ts';
 import { mailboxesServed } from '../idempotency/known-delivery.ts';
 import { DELIVERY_TURN, MAX_MESSAGE_BYTES } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-types.ts';
@@ -44,6 +45,7 @@ import { Audience } from './audience.ts';
 import { type Gates, mailboxFor, recipientsOf } from './further-recipients.ts';
 import type { GroupSenders, SenderVerdict } from './group-senders.ts';
 import type { Share } from './hidden-copies.ts';
+import { junkCausesOf } from './junk-causes.ts';
 import { ListedSenders } from './listed-senders.ts';
 
 const REFUSAL_REASONS = {
@@ -88,7 +90,7 @@ export function* planDelivery(
   const { received, names, results: checks, spam, redirects: hops = 0 } = found;
   const isSentCopy = found.sentCopy !== undefined;
   const listed = new ListedSenders(state.queries, delivery, found);
-  const shared = { listed, hops, checks: found.checks, isSentCopy, fateOf, senders };
+  const shared = { listed, spam, hops, checks: found.checks, isSentCopy, fateOf, senders };
   const results: DeliveryResult[] = [];
   for (const recipient of recipients) {
     yield;
@@ -101,10 +103,11 @@ export function* planDelivery(
     const isJunk = saysSpam(spam ?? '') || listed.isListedByDomain('blocked', name, address);
     const about = { sender, recipient: name, received, results: checks, spam };
     // A copy for Sent has no envelope of its own. Its Received field shows who has sent the message.
-    const shown = traceFields(about).filter((field) => !isSentCopy || field.name === 'Received');
-    const fields = printTraceHeader(shown, bytes);
+    const isShown = (field: TraceField): boolean => !isSentCopy || field.name === 'Received';
+    const fieldsWith = (junk?: string) => printTraceHeader(traceFields({ ...about, junk }).filter(isShown), bytes);
+    const fields = fieldsWith();
     const sizeBytes = messageBytes + fields.length;
-    const incoming = { recipient, name, fields, sizeBytes, isJunk, ...shared };
+    const incoming = { recipient, name, fields, fieldsWith, sizeBytes, isJunk, ...shared };
     results.push(yield* planRecipient(state, incoming, served, audience));
   }
   return { audience, results };
@@ -135,6 +138,9 @@ interface Incoming {
   readonly name: string;
   /** The trace fields that are prepended for every mailbox reached through this name. */
   readonly fields: Buffer;
+  /** The same for a copy in Junk, with its reason. */
+  readonly fieldsWith: (junk: string) => Buffer;
+  readonly spam: string | undefined;
   readonly sizeBytes: number;
   /** Junk goes into the Junk folder, and is not forwarded. */
   readonly isJunk: boolean;
@@ -257,10 +263,11 @@ class SharePlanner implements Gates {
     const known = this.#shares.get(each.mailbox.id);
     if (known !== undefined) return known;
     const [state, room] = [this.#present, this.#room];
-    const { recipient, name, fields, sizeBytes, isJunk, listed, hops, fateOf } = this.#incoming;
+    const { recipient, name, fields, fieldsWith, sizeBytes, isJunk, spam, listed, hops, fateOf } = this.#incoming;
     const verdict = listed.verdictFor(each.mailbox, name);
     const { mailbox } = each;
-    const wanted = (verdict?.isBlocked ?? isJunk) ? folderFor(state, mailbox.id, JUNK) : each.inbox;
+    const isBlocked = verdict && verdict.blockedBy !== undefined;
+    const wanted = (isBlocked ?? isJunk) ? folderFor(state, mailbox.id, JUNK) : each.inbox;
     const isNamed = mailbox.id === this.#named?.id;
     const namedAs = isNamed && isOwnName(state, mailbox, name) ? name : undefined;
     const landing = {
@@ -269,18 +276,27 @@ class SharePlanner implements Gates {
       namedAs,
       sizeBytes,
       // Allowed spam is still not redirected: its trace has the spam status, so no hub would send it.
-      isJunk: isJunk || verdict?.isBlocked === true,
+      isJunk: isJunk || isBlocked === true,
       hops,
       room,
       forwarding,
       isKeeper: isKeeper(recipient),
     };
     const ruled = fateOf(landing, { name, head: fields, isKeeper: landing.isKeeper }, wanted ? undefined : JUNK);
-    const fate = verdict === undefined ? ruled : { ...ruled, notes: [verdict.note, ...ruled.notes] };
+    const causes = junkCausesOf({ landing, fate: ruled, listed: verdict, spam });
+    const junk = causes.length === 0 ? undefined : junkReasonOf(spam, causes);
+    const notes = [verdict?.note ?? [], junk ? `in Junk, because ${explainJunk(junk)}` : []].flat();
+    const fate = notes.length === 0 ? ruled : { ...ruled, notes: [...notes, ...ruled.notes] };
     room.redirects -= fate.redirects.length;
     room.replies -= (fate.reply === undefined ? 0 : 1) + (fate.notifications?.length ?? 0);
     const recorded = recordedAs(mailbox, isNamed ? recipient : mailbox.address);
-    const share = { mailbox, fate, recipient: recorded, name, fields };
+    const share = {
+      mailbox,
+      fate,
+      recipient: recorded,
+      name,
+      fields: junk ? fieldsWith(printJunkField(junk)) : fields,
+    };
     this.#shares.set(mailbox.id, share);
     return share;
   }

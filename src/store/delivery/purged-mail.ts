@@ -32,14 +32,18 @@ export interface PurgeReaders {
 const searchInPlace: TextSearch = async ({ message, ...query }) =>
   searchInBytes(await message.read(0, message.sizeBytes), query);
 
+type Message = Pick<Delivery, 'bytes' | 'structure' | 'acceptedMs' | 'sender'> & {
+  readonly remote?: Pieces | undefined;
+};
+
 export class PurgedMail {
-  readonly #delivery: Delivery;
+  readonly #delivery: Message;
   readonly #readers: PurgeReaders;
   /** By criteria: whether the message matches, or the clauses that its bytes must still be searched for. */
   readonly #verdicts = new Map<string, boolean | readonly Clause[]>();
   #attachments: Promise<AttachmentText> | undefined;
 
-  constructor(delivery: Delivery, readers: PurgeReaders = {}) {
+  constructor(delivery: Message, readers: PurgeReaders = {}) {
     this.#delivery = delivery;
     this.#readers = readers;
   }
@@ -75,11 +79,15 @@ export class PurgedMail {
     };
   }
 
-  /** A purge that a wrong clock has dated in the future would cover all new mail from its sender. */
   isPurgedIn({ queries, wallMs }: PlanContext, mailbox: Mailbox): boolean {
-    return queries.purges
-      .covering(mailbox, this.#delivery.acceptedMs)
-      .some(({ purgedMs, criteria }) => purgedMs <= wallMs + MAX_PURGE_AHEAD_MS && this.#verdict(criteria) === true);
+    return this.isPurgedBy(queries.purges.covering(mailbox, this.#delivery.acceptedMs), wallMs);
+  }
+
+  /** A purge that a wrong clock has dated in the future would cover all new mail from its sender. */
+  isPurgedBy(purges: readonly { readonly purgedMs: number; readonly criteria: Criteria }[], wallMs: number): boolean {
+    const covers = (purgedMs: number) =>
+      purgedMs >= this.#delivery.acceptedMs && purgedMs <= wallMs + MAX_PURGE_AHEAD_MS;
+    return purges.some(({ purgedMs, criteria }) => covers(purgedMs) && this.#verdict(criteria) === true);
   }
 
   #verdict(criteria: Criteria): boolean | readonly Clause[] {

@@ -58,6 +58,7 @@ export interface Filed {
   readonly keywords: readonly string[];
   /** The message becomes a deleted item at once. */
   readonly isDeleted?: boolean;
+  readonly isByOrganisation?: boolean;
 }
 
 /** What becomes of a message at one mailbox. */
@@ -68,10 +69,7 @@ export interface Fate {
   readonly ownRedirects?: readonly string[];
   /** The organisation's among `redirects`. A customer's transport rule must not stop them. */
   readonly exemptRedirects?: readonly string[];
-  /**
-   * Set for a mailbox whose mail an administrator forwards. `stopped`: by the organisation's script. `only`: the
-   * mailbox keeps no copy, and this is what the scripts do besides.
-   */
+  /** An administrator's forwarding is `stopped` by the organisation's script, or is `only`: it keeps no copy. */
   readonly forwarding?: 'stopped' | 'only';
   /** The mailbox keeps a copy that only administrators see (delivery/hidden-copies.ts). */
   readonly hiddenIn?: Folder | undefined;
@@ -99,9 +97,7 @@ export interface Landing {
   readonly isJunk: boolean;
   /** How often the message was redirected on its way here. */
   readonly hops: number;
-  /**
-   * The message has come back, because the target of the mailbox's forwarding or redirect is gone or beyond a limit.
-   */
+  /** The message has come back: the target of the mailbox's forwarding or redirect is gone or beyond a limit. */
   readonly isKeeper?: boolean;
   /** Whether an administrator forwards the mailbox's mail, and whether a copy is kept. */
   readonly forwarding?: 'copy' | 'only' | undefined;
@@ -235,13 +231,15 @@ class ActionPlan {
 
   #filed({ keep, filings }: Actions): readonly Filed[] {
     const byFolder = new Map<number, Filed>();
-    const add = (folder: Folder | undefined, flags: readonly string[]): void => {
+    const { organisation } = this.#verdict;
+    const add = (folder: Folder | undefined, flags: readonly string[], isByOrganisation = false): void => {
       if (folder === undefined) return;
       const name = nameOfFolder(this.#present.queries, this.#mailboxId, folder);
       const allowed = settableFlags(this.#folders.rightsIn(folder));
-      byFolder.set(folder.id, { folder, name, ...storedFlags(flags, allowed) });
+      byFolder.set(folder.id, { folder, name, isByOrganisation, ...storedFlags(flags, allowed) });
     };
-    for (const filing of filings) add(this.#folderFor(filing), filing.flags);
+    const general = typeof organisation === 'string' ? [] : organisation.filings;
+    for (const filing of filings) add(this.#folderFor(filing), filing.flags, general.includes(filing));
     if (keep !== undefined) add(this.#landing.folder, keep);
     for (const [ownerId, copies] of Map.groupBy(byFolder.values(), ({ folder }) => folder.mailboxId))
       this.#checkRoom(ownerId, copies);

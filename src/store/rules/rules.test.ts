@@ -105,7 +105,7 @@ test('rules: lists, robots, spam, blind copies and oneself: get no absence note'
     { trace: SPAM },
   ].map((each, index) => letter(index, each));
   for (const each of [...letters, { ...letter(50, { recipients: [BO] }), recipients: [ANNA] }])
-    assert.match((await notesOf(world, each)).join(), /^no automatic reply: /);
+    assert.match((await notesOf(world, each)).join('\n'), /^no automatic reply: /m);
   assert.deepEqual([outboxOf(world), mailOf(world, ANNA).length], [[], letters.length + 1]);
   await world.store.deliver(letter(51, { header: 'Auto-Submitted: no\r\n', sender: 'bruno.reply@x.test' }));
   assert.equal(outboxOf(world).length, 1);

@@ -9,7 +9,9 @@ import { QUARANTINE_FOLDER } from '../../mail/mailbox-name.ts';
 import type { QuarantineEnvelope } from '../../mail/quarantine/envelope.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits, REJECTED, sizeOf } from '../../mail/transit/delivery.ts';
 import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { explainJunk, junkReasonOf } from '../../mail/transit/junk-reason.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
+import { withCause } from '../../mail/transit/spam-status.ts';
 import { printTraceHeader, traceFields } from '../../mail/transit/trace-header.ts';
 import type { ChangePort } from '../change-port.ts';
 import type { DeliveryOptions } from '../delivery/delivery-options.ts';
@@ -60,19 +62,18 @@ function planQuarantine(state: PlanContext, delivery: Delivery, envelope: Quaran
   const served = mailboxesServed(state.queries.delivery(delivery.deliveryId), delivery.acceptedMs);
   if (served.size > 0) return unchanged({ recipient, outcome: 'duplicate' });
   const mailbox = mailboxFor(state.queries, recipient);
-  if (mailbox !== undefined)
-    return taken(
-      planFiling(state, delivery, mailbox, recipient),
-      'quarantined',
-      `${envelope.type}: ${envelope.reason}`,
-    );
+  const { spam } = decodeTrace(delivery.trace);
+  if (mailbox !== undefined) {
+    const detail = [`${envelope.type}: ${envelope.reason}`, explainJunk(junkReasonOf(spam))].filter(Boolean).join('; ');
+    return taken(planFiling(state, delivery, mailbox, recipient), 'quarantined', detail);
+  }
   const absent = withoutMailbox(state, recipient, served);
   if (absent.outcome !== 'refused' || absent.code !== 'MailboxUnknown') return unchanged(absent);
   const refusal = envelope.isOutgoing
     ? { code: REJECTED, message: NO_QUARANTINE }
     : outboxRefusal(state, sizeOf(delivery));
   if (refusal !== undefined) return unchanged({ recipient, outcome: 'refused', ...refusal });
-  const asJunk = toOriginalRecipients(delivery, envelope, `Yes, quarantine=${envelope.type}`);
+  const asJunk = toOriginalRecipients(delivery, envelope, withCause(spam, `quarantine=${envelope.type}`));
   return taken(planLeaving(state, [asJunk]), 'onward', 'to Junk, because there is no quarantine mailbox');
 }
 

@@ -4,6 +4,7 @@
  * keeps only that, a repeated release finds its id and adds nothing.
  */
 import { crc32 } from '../../base/checksum.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { QUARANTINE_FOLDER } from '../../mail/mailbox-name.ts';
@@ -12,6 +13,8 @@ import { encodeStructure } from '../../mail/message/structure/structure-codec.ts
 import { envelopeIn, type HeldRecipient, type QuarantineEnvelope } from '../../mail/quarantine/envelope.ts';
 import { asRemoteBytes, FIRST_BYTES } from '../../mail/transit/large-delivery.ts';
 import type { ChangePort } from '../change-port.ts';
+import { PurgedMail, type PurgeReaders } from '../delivery/purged-mail.ts';
+import type { Purge } from '../discovery/purge-rows.ts';
 import type { Fact } from '../facts.ts';
 import { PIECE_SIZES } from '../limits.ts';
 import type { Folder, Mailbox, MessageRow } from '../mail-types.ts';
@@ -21,6 +24,7 @@ import type { StoredMessages } from '../messages/stored-messages.ts';
 import { outboxRefusal, planLeaving } from '../outbox/plan-outgoing.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { toOriginalRecipients } from './plan-quarantine.ts';
+import { RecipientIndex } from './recipient-index.ts';
 
 export interface HeldMessage {
   /** The UID and a checksum of the trace. It survives a move, and never means another message. */
@@ -38,10 +42,16 @@ export interface HeldMessage {
 export class SpamQuarantine {
   readonly #port: ChangePort;
   readonly #stored: StoredMessages;
+  /** By quarantine mailbox. */
+  readonly #indexes = new Map<number, RecipientIndex>();
 
   constructor(port: ChangePort, stored: StoredMessages) {
     this.#port = port;
     this.#stored = stored;
+  }
+
+  get isOpenToUsers(): boolean {
+    return this.#port.state().queries.hasLevel(neededLevel.ownQuarantine);
   }
 
   /** The present quarantine mailbox and earlier ones, as far as they are in this storage group. */
@@ -67,6 +77,34 @@ export class SpamQuarantine {
     const uids = [...all.subarray(Math.max(0, end - limit), end)];
     const messages = uids.toReversed().flatMap((uid) => this.#read(folder, uid) ?? []);
     return { messages, next: end > limit ? (uids[0] ?? null) : null };
+  }
+
+  /** The messages that name this recipient, the newest first. It may be settled in them. `pace` yields the thread. */
+  async *heldFor(mailboxId: number, guid: string, pace: () => Promise<void>): AsyncGenerator<HeldMessage> {
+    const folder = this.#folderOf(mailboxId);
+    if (folder === undefined) return;
+    const known = this.#indexes.get(mailboxId);
+    const index = known?.fits(folder) ? known : new RecipientIndex(this.#stored, folder.id);
+    this.#indexes.set(mailboxId, index);
+    for (const uid of await index.uidsOf(guid, pace)) {
+      await pace();
+      const held = this.#read(folder, uid);
+      if (held !== undefined) yield held;
+    }
+  }
+
+  /** Whether Search-Mailbox has deleted such mail: by one of a recipient's `purges`, or in the quarantine mailbox. */
+  async isPurged(held: HeldMessage, purges: readonly Purge[], readers: PurgeReaders): Promise<boolean> {
+    const { queries, wallMs } = this.#port.state();
+    const { sender, acceptedMs, row, folder } = held;
+    const mailbox = queries.mailboxById(folder.mailboxId);
+    const all = [...purges, ...(mailbox === undefined ? [] : queries.purges.covering(mailbox, acceptedMs))];
+    const structure = Buffer.from(this.#stored.keptStructure(row.bodyId).bytes);
+    const remote = this.#stored.pieces(row.bodyId);
+    const mail = new PurgedMail({ sender, acceptedMs, structure, remote, bytes: Buffer.alloc(0) }, readers);
+    if (mail.isPurgedBy(all, wallMs)) return true;
+    await mail.resolve();
+    return mail.isPurgedBy(all, wallMs);
   }
 
   find(id: string): HeldMessage | undefined {

@@ -13,7 +13,7 @@ import {
 import type { QuarantineCause } from '../../mail/quarantine/envelope.ts';
 import type { ListFindings } from '../../mail/transit/delivery-trace.ts';
 import { domainOf } from '../../mail/transit/outgoing/outgoing.ts';
-import { saysSpam } from '../../mail/transit/spam-status.ts';
+import { asAllowed, saysSpam, withCause } from '../../mail/transit/spam-status.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { MailPolicy } from './mail-policy.ts';
 
@@ -29,8 +29,6 @@ export interface AuthorCheck {
 
 /** For mail against which its domain's policy asks for an action. `enforce`: that action is taken. */
 export type DmarcHandling = 'enforce' | 'junk' | 'ignore';
-
-const FAILS_DMARC = 'Yes, dmarc=fail';
 
 interface Transaction {
   readonly policy: MailPolicy;
@@ -97,16 +95,16 @@ export class SenderFilter {
     const allowed = this.#match('allowed', [author]);
     const byOrganisation = allowed.find((match) => match !== undefined && match.domain === undefined);
     const action = facts.dmarc !== 'ignore' && byOrganisation === undefined ? facts.check?.dmarcAction : undefined;
-    if (action !== undefined && facts.dmarc === 'junk') return this.#marked(FAILS_DMARC, facts.quarantine);
+    const spam = action === undefined ? facts.spam : withCause(facts.spam, 'dmarc=fail');
+    if (action !== undefined && facts.dmarc === 'junk') return this.#marked(spam, facts.quarantine);
     if (action === 'reject') return { ...replies.dmarcRejected, reason: dmarcReason(facts) };
-    if (facts.quarantine?.type === 'Malware') return this.#marked(facts.spam, facts.quarantine);
-    if (action === 'quarantine') return this.#marked(FAILS_DMARC, { type: 'Dmarc', reason: dmarcReason(facts) });
+    if (facts.quarantine?.type === 'Malware') return this.#marked(spam, facts.quarantine);
+    if (action === 'quarantine') return this.#marked(spam, { type: 'Dmarc', reason: dmarcReason(facts) });
     const blocks = this.#match('blocked', [this.#transaction.sender, ...facts.authors]);
     const blocked = blocks.some(Boolean) ? { blocked: domainsOf(blocks) } : undefined;
-    if (!saysSpam(facts.spam ?? '')) return { ...this.#marked(facts.spam), lists: blocked };
-    if (allowed.every(Boolean))
-      return { ...this.#marked(`${facts.spam?.replace('Yes', 'No')} (allowed sender)`), lists: blocked };
-    const marked = this.#marked(facts.spam, facts.quarantine, (index) => allowed[index] !== undefined);
+    if (spam === undefined || !saysSpam(spam)) return { ...this.#marked(spam), lists: blocked };
+    if (allowed.every(Boolean)) return { ...this.#marked(asAllowed(spam)), lists: blocked };
+    const marked = this.#marked(spam, facts.quarantine, (index) => allowed[index] !== undefined);
     return { ...marked, lists: { ...blocked, allowed: domainsOf(allowed), author } };
   }
 

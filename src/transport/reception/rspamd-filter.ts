@@ -15,7 +15,8 @@ import { printSpamStatus } from '../../mail/transit/spam-status.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
 import { spamFilterLimits } from '../limits.ts';
 import { type Reply, replies } from '../replies.ts';
-import { type Finding, headersOf, PROBE_HEADERS, probeMessage, readFinding } from './rspamd-protocol.ts';
+import { type Finding, headersOf, PROBE_HEADERS, probeMessage, readFinding, SPAM_ACTIONS } from './rspamd-protocol.ts';
+import { SpamThreshold } from './rspamd-threshold.ts';
 import type { ReceivedMessage } from './sender-checks.ts';
 import type {
   ClientNames,
@@ -59,6 +60,7 @@ export class RspamdFilter implements SpamFilter {
   readonly #options: RspamdFilterOptions;
   readonly #messages = { clean: 0, junk: 0, quarantined: 0, discarded: 0, refused: 0, deferred: 0, unjudged: 0 };
   readonly #failures = { filter: 0, 'virus-scan': 0 };
+  readonly #threshold: SpamThreshold;
   #viruses = 0;
   #probing: Promise<void> | undefined;
   /** The faults that the last probe found. */
@@ -70,6 +72,7 @@ export class RspamdFilter implements SpamFilter {
 
   constructor(options: RspamdFilterOptions) {
     this.#options = options;
+    this.#threshold = new SpamThreshold((...request) => this.#askAny(...request), options.clock);
   }
 
   async judge(message: ReceivedMessage, recipients: readonly string[], session: SpamSession): Promise<SpamVerdict> {
@@ -100,7 +103,8 @@ export class RspamdFilter implements SpamFilter {
         return { kind: 'stopped', reply: replies.spam.unscanned };
       }
     }
-    return this.#follow(found, result, logger);
+    const required = found.required ?? (SPAM_ACTIONS.includes(found.action) ? await this.#threshold.find() : undefined);
+    return this.#follow({ ...found, required }, result, logger);
   }
 
   /** Submits a harmless message, so that a fault and its end are detected even without mail. */
@@ -204,7 +208,7 @@ export class RspamdFilter implements SpamFilter {
   };
 
   #follow(found: Finding, result: SpamResult, logger: Logger): SpamVerdict {
-    const { action, score, required, reason, virus } = found;
+    const { action, score, reason, virus } = found;
     this.#messages[result] += 1;
     if (virus !== undefined) this.#viruses += 1;
     const facts = { action, result, score, reason, virus };
@@ -213,7 +217,7 @@ export class RspamdFilter implements SpamFilter {
     else if (result !== 'clean' && result !== 'junk') logger.info(facts, `spam filter: a message is ${result}`);
     const reply = replyTo(result, found);
     if (reply !== undefined) return { kind: 'stopped', reply };
-    const status = printSpamStatus({ isSpam: result !== 'clean', score, required });
+    const status = printSpamStatus({ ...found, isSpam: SPAM_ACTIONS.includes(action) });
     const subject = action === 'rewrite subject' ? found.subject : undefined;
     return { kind: 'judged', status, subject, ...(result !== 'clean' && { quarantine: causeOf(found, result) }) };
   }

@@ -11,8 +11,11 @@ test('rspamd: an answer that is no verdict: says what it is', () => {
     assert.throws(() => readFinding({ status: 200, text }), /not in the format of rspamd/);
 });
 
-test('rspamd: no score at which it rejects: a verdict all the same', () => {
-  assert.equal(read({ score: 1, required_score: null }).required, undefined);
+test('rspamd: its thresholds: the lowest for spam counts, and never that for a rejection', () => {
+  const thresholds = { reject: 15, quarantine: null, 'rewrite subject': 8, 'add header': 6, greylist: 4 };
+  assert.equal(read({ score: 9, required_score: 15, thresholds }).required, 6);
+  for (const without of [{ required_score: 15 }, { required_score: null }, { thresholds: { reject: 15 } }])
+    assert.equal(read({ score: 1, ...without }).required, undefined);
 });
 
 test('rspamd: words for the sender: one short line of ASCII', () => {

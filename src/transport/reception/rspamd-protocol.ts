@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { plainAddress } from '../../base/wire/ip-address.ts';
 import type { WebResponse } from '../../base/wire/web-request.ts';
+import type { SpamTest } from '../../mail/transit/spam-status.ts';
 import { spamFilterLimits } from '../limits.ts';
 import type { ReceivedMessage } from './sender-checks.ts';
 import type { ClientName, SpamSession } from './spam-filter.ts';
@@ -60,22 +61,26 @@ export function probeMessage(mark: string): Buffer {
   return Buffer.from([...header, 'Content-Disposition: attachment; filename=probe.bin', '', mark, ''].join('\r\n'));
 }
 
+const symbolSchema = v.object({ score: v.nullish(v.number(), 0), options: v.optional(v.array(v.string()), []) });
+
 const answerSchema = v.object({
   action: v.string(),
   score: v.nullish(v.number()),
-  /** Absent if rspamd rejects nothing by its score. */
-  required_score: v.nullish(v.number()),
+  /** By action; rspamd 3.4 lacks them. `required_score` is only the one for `reject`. */
+  thresholds: v.fallback(v.record(v.string(), v.nullable(v.number())), {}),
   subject: v.optional(v.string()),
   time_real: v.optional(v.number(), 0),
   messages: v.fallback(v.object({ smtp_message: v.optional(v.string()) }), {}),
   groups: v.optional(v.record(v.string(), v.unknown()), {}),
-  symbols: v.optional(v.record(v.string(), v.object({ options: v.optional(v.array(v.string()), []) })), {}),
+  symbols: v.optional(v.record(v.string(), symbolSchema), {}),
 });
 
 export interface Finding {
   readonly action: string;
   readonly score: number;
+  /** The lowest score that keeps a message out of the inbox, without rejecting it. */
   readonly required: number | undefined;
+  readonly tests: readonly SpamTest[];
   readonly subject: string | undefined;
   /** A rule's text for the SMTP reply. */
   readonly reason: string | undefined;
@@ -89,6 +94,7 @@ export interface Finding {
 /** Scanner symbols are matched by name: administrators choose them, and the response does not show their group. */
 const OF_SCANNER = /(^|_)(VIRUS|ANTIVIRUS|AV|CLAM|CLAMAV|CLAMD)(_|$)/;
 const NO_VIRUS = /_(FAIL|ENCRYPTED|MACRO)$/;
+export const SPAM_ACTIONS = ['add header', 'rewrite subject', 'quarantine'];
 const VIRUS_NAME = /virus found: "(.*)"$/;
 
 /** Throws with a readable reason if the response is not a verdict. */
@@ -96,8 +102,9 @@ export function readFinding({ status, text }: Pick<WebResponse, 'status' | 'text
   if (status !== 200) throw new Error(`it answers ${status} ${plainLine(text)}`.trim());
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), answerSchema), text);
   if (!parsed.success) throw new Error('its response is not in the format of rspamd');
-  const { action, score, required_score: required, subject, messages, groups, symbols } = parsed.output;
+  const { action, score, thresholds, subject, messages, groups, symbols } = parsed.output;
   const reason = messages.smtp_message === undefined ? undefined : plainLine(messages.smtp_message);
+  const bounds = SPAM_ACTIONS.flatMap((name) => thresholds[name] ?? []);
   const scans = 'antivirus' in groups ? Object.entries(symbols) : [];
   const said = (isMeant: (name: string, words: string) => boolean): string | undefined => {
     const found = scans.find(([name, { options }]) => isMeant(name, options[0] ?? ''));
@@ -106,7 +113,8 @@ export function readFinding({ status, text }: Pick<WebResponse, 'status' | 'text
   return {
     action: plainLine(action),
     score: score ?? 0,
-    required: required ?? undefined,
+    required: bounds.length === 0 ? undefined : Math.min(...bounds),
+    tests: Object.entries(symbols).map(([name, symbol]) => ({ name, score: symbol.score })),
     subject,
     reason: reason || undefined,
     virus: said((name) => OF_SCANNER.test(name) && !NO_VIRUS.test(name)) ?? VIRUS_NAME.exec(reason ?? '')?.[1],

@@ -178,7 +178,15 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   },
   'Set-SelfServiceSettings': {
     command: 'Get-SelfServiceSettings',
-    columns: ['Enabled', 'JmapEnabled', 'DavEnabled', 'UsePort443', 'ChangePasswordUrl', 'RequirePasswordConfirmation'],
+    columns: [
+      'Enabled',
+      'JmapEnabled',
+      'DavEnabled',
+      'UsePort443',
+      'ChangePasswordUrl',
+      'SpamQuarantineEnabled',
+      'RequirePasswordConfirmation',
+    ],
   },
   'Set-SendConnector': {
     command: 'Get-SendConnector',

@@ -8,6 +8,7 @@ import { useLayoutEffect } from 'preact/hooks';
 import { Icon, Logo } from '../parts/icon.tsx';
 import { Fault, Loading } from '../parts/layout.tsx';
 import { Menu, type MenuSections, useAddress } from '../parts/menu.tsx';
+import { t as junk } from '../parts/texts/junk.ts';
 import { t } from '../parts/texts/settings.ts';
 import { logOut, type Mailbox } from './server.ts';
 import { useAnswer, useSession } from './state.ts';
@@ -21,6 +22,7 @@ import { LoginView } from './views/login.tsx';
 import { LoginsView } from './views/logins.tsx';
 import { OverviewView } from './views/overview.tsx';
 import { PasswordView } from './views/password.tsx';
+import { QuarantineView } from './views/quarantine.tsx';
 import { RepliesView } from './views/replies.tsx';
 import { RulesView } from './views/rules.tsx';
 import { SecondFactorView } from './views/second-factor.tsx';
@@ -41,7 +43,7 @@ const views = new Map<string, FunctionComponent<{ mailbox: Mailbox }>>([
   ['logins', LoginsView],
 ]);
 
-const menuOf = (hasMail: boolean): MenuSections => ({
+const menuOf = (hasMail: boolean, { showsQuarantine }: Mailbox): MenuSections => ({
   '': [
     ['overview', t.overview, 'tiles'],
     ['appearance', t.appearance, 'globe'],
@@ -52,6 +54,7 @@ const menuOf = (hasMail: boolean): MenuSections => ({
     ['rules', t.rules, 'list'],
     ['forwarding', t.forwarding, 'forward'],
     ['senders', t.blockedSenders, 'block'],
+    ...(showsQuarantine ? [['quarantine', junk.quarantine, 'warning'] as const] : []),
     ['deleted', t.deletedItems, 'tray'],
   ],
   [t.account]: [
@@ -91,6 +94,7 @@ export function Settings({ mailbox, mailViews }: SettingsProps) {
   const { address, count } = useAddress();
   const available = new Map(views);
   if (mailViews) available.set('identities', mailViews.identities);
+  if (mailbox.showsQuarantine) available.set('quarantine', QuarantineView);
   const name = available.has(address.slice(1)) ? address.slice(1) : 'overview';
   const View = available.get(name) ?? OverviewView;
   return (
@@ -112,7 +116,7 @@ export function Settings({ mailbox, mailViews }: SettingsProps) {
           {t.logOut}
         </button>
       </header>
-      <Menu sections={menuOf(mailViews !== undefined)} page={name} address={address} />
+      <Menu sections={menuOf(mailViews !== undefined, mailbox)} page={name} address={address} />
       <main>
         <SuspendedAccess mailbox={mailbox} />
         <View key={count} mailbox={mailbox} />

@@ -18,6 +18,8 @@ export type Question =
   | 'senders'
   | 'picture-senders'
   | 'deleted'
+  | 'quarantine'
+  | 'preview-quarantined'
   | 'app-passwords'
   | 'passkeys'
   | 'suspended'

@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import {
   ask,
   errorMessageOf,
+  type InputOf,
   isTemporary,
   keptSession,
   type OutputOf,
@@ -33,14 +34,15 @@ export interface Asked<T> {
   readonly reload: () => Promise<void>;
 }
 
-export function useAnswer<N extends Question>(name: N): Asked<OutputOf<N>> {
+/** A change of `input` does not run the query again. */
+export function useAnswer<N extends Question>(name: N, input = {} as InputOf<N>): Asked<OutputOf<N>> {
   const session = useSession();
   const [state, setState] = useState<{ answer?: OutputOf<N>; session?: string; error?: unknown }>({});
   const reload = async (): Promise<void> => {
     const used = keptSession();
     if (used === '') return;
     try {
-      const answer = await ask(name, {} as never);
+      const answer = await ask(name, input);
       if (used === keptSession()) setState({ answer, session: used });
     } catch (error) {
       if (used === keptSession()) setState((before) => ({ ...before, error }));

@@ -9,6 +9,7 @@ import { DavService } from '../../../src/dav/dav-service.ts';
 import { extractHere } from '../../../src/integrations/documents/testing/extract-here.ts';
 import type { Customers } from '../../../src/mail/customers.ts';
 import type { MailSite } from '../../../src/mail/transit/site.ts';
+import type { TrackingEvent } from '../../../src/mail/transit/tracking.ts';
 import { SessionScheduler } from '../../../src/mailbox/account/session-scheduler.ts';
 import { AttachmentReader } from '../../../src/mailbox/search/attachment-reader.ts';
 import { Copies, type CopyHost } from '../../../src/mailbox/testing/copies.ts';
@@ -64,6 +65,7 @@ async function makeBeginning(): Promise<Beginning> {
 export class HostedGroup {
   readonly name: string;
   readonly copies: Copies;
+  readonly tracked: TrackingEvent[] = [];
   /** The services beside mail, by name. */
   readonly services = new Map<string, NonNullable<Copies['onOther']>>();
   extract = extractHere;
@@ -82,7 +84,8 @@ export class HostedGroup {
     const turns = new SessionScheduler({ clock, sliceMs: 1, yieldTurn: async () => undefined });
     this.#dav = new DavService({ clock, logger: silentLogger, turns, site: { ...site, customers } });
     const attachments = new AttachmentReader(clock, (message) => this.extract(message));
-    this.copies = new Copies(clock, new MemoryNetwork(), name, { site, dav: this.#dav, attachments });
+    const track = (event: TrackingEvent): void => void this.tracked.push(event);
+    this.copies = new Copies(clock, new MemoryNetwork(), name, { site, dav: this.#dav, attachments, track });
     this.copies.onOther = (hello, ...rest) => this.services.get(hello.service)?.(hello, ...rest);
     this.#clock = parts.clock;
     this.#random = new SeededRandom(parts.seed);

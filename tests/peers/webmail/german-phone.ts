@@ -5,21 +5,16 @@ import type { Demo } from '../../support/demo.ts';
 import { ImapClient } from '../../support/imap-client.ts';
 import { callAction, post } from '../../support/webmail/collections.ts';
 import { fillMailbox } from '../../support/webmail/sample-mail.ts';
-import { checkView, PHONE, USER, type Walk, webmailUrl, withWebmail } from '../../support/webmail/walk.ts';
+import { checkView, inGerman, PHONE, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
 import { composerOf, press } from '../../support/webmail/writing.ts';
 
 export const walk: Walk = async (blank, demo) => {
   const deleted = { subject: 'Alt', folder: 'Archive', flags: '\\Deleted' };
   await fillMailbox(demo, [{ subject: 'Rechnung', flags: 'to_do' }, { subject: 'Gruss' }, deleted]);
-  const steps = async (page: Page): Promise<void> => {
-    await page.goto(webmailUrl(demo));
-    await page.getByLabel('E-Mail-Adresse').fill(USER);
-    await page.getByLabel('Passwort', { exact: true }).fill('demo');
-    await page.keyboard.press('Enter');
+  await inGerman(blank, demo, '', async (page) => {
     await page.locator('.rows').waitFor();
     for (const step of [search, contacts, restore, rules]) await step(page, demo);
-  };
-  await withWebmail(blank.context().browser()!, steps, { locale: 'de-DE', viewport: PHONE, hasTouch: true });
+  });
 };
 
 async function assertWide(field: Locator): Promise<void> {

@@ -52,6 +52,18 @@ export async function logIn(page: Page, demo: Demo, user = USER, fragment = ''):
   await page.locator('main.login').waitFor({ state: 'detached' });
 }
 
+/** Runs `steps` on a German user's phone, in a session of its own. */
+export function inGerman(beside: Page, demo: Demo, fragment: string, steps: (page: Page) => Promise<void>) {
+  const logInAndRun = async (page: Page): Promise<void> => {
+    await page.goto(webmailUrl(demo, fragment));
+    await page.getByLabel('E-Mail-Adresse').fill(USER);
+    await page.getByLabel('Passwort', { exact: true }).fill('demo');
+    await page.keyboard.press('Enter');
+    await steps(page);
+  };
+  return withWebmail(beside.context().browser()!, logInAndRun, { locale: 'de-DE', viewport: PHONE, hasTouch: true });
+}
+
 /**
  * Opens a folder or an address book. The browser reports the new address only after the click has returned, and until
  * then the page shows the rows of the previous one.

@@ -36,7 +36,7 @@ export function QuarantinePage(props: PageProps) {
   );
   return (
     <>
-      <PageHead title="Spam quarantine" about="Mail that is held until you release it, or until it expires.">
+      <PageHead title="Spam quarantine" about="Mail that is held until it is released, or until it expires.">
         <RefreshButton />
       </PageHead>
       {form}

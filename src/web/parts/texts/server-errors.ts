@@ -23,6 +23,8 @@ const complete: Readonly<Record<string, string>> = {
   PublishingForbidden: 'Ihre Organisation erlaubt das Veröffentlichen von Kalendern nicht.',
   TooManyPublications: 'Sie haben die Höchstzahl an Kalendern veröffentlicht. Beenden Sie eine Veröffentlichung.',
   ContactEmpty: 'Der Kontakt ist leer. Geben Sie einen Namen, eine Adresse oder eine Nummer an.',
+  NotQuarantined:
+    'Diese Nachricht ist nicht mehr in Ihrer Quarantäne: Sie wurde freigegeben, gelöscht oder ist abgelaufen.',
   FormatLevelTooLow: 'Das Upgrade des Servers ist noch nicht abgeschlossen. Wenden Sie sich an Ihren Administrator.',
 };
 

@@ -2,6 +2,7 @@
 import type { LastLogin, LoginAccount } from '../../../admin/recipients/sign-in/login-methods.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Random } from '../../../base/random.ts';
+import type { CopyFinder } from '../../../copy-api/client/copy-finder.ts';
 import type { AddressList } from '../../../dav/directory/address-list.ts';
 import type { DavClient } from '../../../dav/front/dav-client.ts';
 import type { WebSessions } from '../../../directory/sign-in/web-sessions.ts';
@@ -16,6 +17,7 @@ import type { SessionUser } from './session-user.ts';
 import type { UserLogins } from './user-logins.ts';
 
 export interface ActionParts {
+  readonly finders: readonly CopyFinder[];
   readonly logins: UserLogins;
   readonly webSessions: WebSessions;
   readonly openId: OpenIdClient;

@@ -35,6 +35,7 @@ import { invitationActions } from './contacts/invitation-actions.ts';
 import { pictureActions } from './contacts/picture-actions.ts';
 import { shareActions } from './contacts/share-actions.ts';
 import { selfServiceLimits as limits } from './limits.ts';
+import { quarantineActions } from './quarantine-actions.ts';
 import { signInActions, signInEntrances } from './sign-in-actions.ts';
 import type { Entered } from './user-logins.ts';
 
@@ -97,6 +98,7 @@ const mailActions = {
       leastPasswordCharacters: logins.minPasswordLength,
       isJmapEnabled: settings().isJmapEnabled,
       isDavEnabled: settings().isDavEnabled && !stored.account.disabledProtocols?.includes('DAV'),
+      showsQuarantine: settings().showsQuarantine,
       passwordUrl: settings().passwordUrl,
       isProviderOnly: stored.account.isProviderOnly === true,
       confirmsPassword: settings().confirmsPassword && !stored.account.isProviderOnly,
@@ -254,6 +256,7 @@ const accountActions = {
 
 export const actions = {
   ...mailActions,
+  ...quarantineActions,
   ...accountActions,
   ...signInActions,
   ...collectionActions,

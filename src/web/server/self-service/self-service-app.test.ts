@@ -60,6 +60,8 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     'set-rules': { rules: [RULE] },
     'add-senders': { list: 'blocked', text: 'spam.test' },
     'remove-sender': { list: 'blocked', entry: 'spam.test' },
+    'preview-quarantined': { id: '1-a' },
+    'release-quarantined': { id: '1-a' },
     restore: { items: [item] },
     'older-deleted': { after: { ...item, removedMs: Number.MAX_SAFE_INTEGER } },
     'change-password': { current: PASSWORD, next: PASSWORD.repeat(2) },

@@ -1,5 +1,6 @@
 /** The middle pane: the list with its heading, its states and its keys. */
 import { t } from '../../parts/texts/mail.ts';
+import { ownAccountId } from '../client/jmap.ts';
 import { useObserved } from '../client/observable.ts';
 import type { MailAction } from '../contracts.ts';
 import { folderIcon } from '../ui/folder-picker.tsx';
@@ -8,6 +9,7 @@ import type { Route } from '../ui/routes.ts';
 import { useShortcuts } from '../ui/shortcuts.ts';
 import { ActionBar, labelCommand } from './action-bar.tsx';
 import { type ListController, openThread } from './list-controller.ts';
+import { QuarantineLink } from './quarantine-link.tsx';
 import { SearchGaps } from './search-gaps.tsx';
 import { ALL, NONE } from './selection.ts';
 import { listOptions, ViewMenu } from './view-menu.tsx';
@@ -20,6 +22,7 @@ export function ListPane({ controller, route, title }: { controller: ListControl
   const isReady = list.isLoaded && list.error === undefined;
   const countText = list.view.isThreaded ? t.conversationCount : t.messageCount;
   const { isCompact } = useObserved(listOptions).value;
+  const isOwnJunk = folder?.role === 'junk' && !list.scope.isSearch && list.cache.accountId === ownAccountId();
   useListShortcuts(controller);
   return (
     <section class="list-pane" aria-label={title}>
@@ -45,6 +48,7 @@ export function ListPane({ controller, route, title }: { controller: ListControl
         {selectedCount === 0 && <ViewMenu list={list} />}
       </div>
       {isReady && <SearchGaps list={list} />}
+      {isOwnJunk && <QuarantineLink />}
       <VirtualList
         key={JSON.stringify([list.view, isCompact])}
         controller={controller}

@@ -6,7 +6,7 @@ export function SearchGaps({ list }: { list: ListWindow }) {
   if (list.unsearched === undefined) return null;
   const { pending, unreadable } = list.unsearched;
   return (
-    <div class="search-gaps" role="status">
+    <div class="list-note" role="status">
       {pending > 0 && <p>{t.attachmentsPending(pending)}</p>}
       {pending > 0 && (
         <button type="button" onClick={() => list.retry()}>

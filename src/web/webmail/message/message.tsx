@@ -22,6 +22,7 @@ import { CollectionParts } from './collection-parts.tsx';
 import { type Content, loadContent } from './content.ts';
 import { messageFile, saveFile } from './files.ts';
 import { HeaderFields, namesOf, withoutDirectionMarks } from './headers.tsx';
+import { JunkNotice } from './junk-notice.tsx';
 import { maySetKeywords } from './keywords.ts';
 import { openPreview, openSource } from './previews.tsx';
 import { printMessages } from './print.tsx';
@@ -104,6 +105,7 @@ function Expanded(props: MessageProps) {
             onShowMore={isLong ? undefined : () => setIsLong(true)}
             onPreview={(file) => openPreview(accountId, file)}
           >
+            {isIn('junk') && <JunkNotice accountId={accountId} emailId={email.id} />}
             <ScheduledNotice accountId={accountId} emailId={email.id} />
             {mayAnswer && maySetKeywords(accountId, email) && <ReceiptRequest email={email} content={content} />}
             {mayAnswer && <UnsubscribeOffer email={email} content={content} />}

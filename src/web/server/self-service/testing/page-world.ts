@@ -45,6 +45,7 @@ export async function pageWorld(webRequest: SelfServiceOptions['webRequest'] = (
     isDavEnabled: false,
     usesPort443: false,
     passwordUrl: 'https://id.example.test/password',
+    showsQuarantine: true,
     confirmsPassword: false,
   };
   const options: SelfServiceOptions = {
