@@ -4,12 +4,14 @@ import { existsSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { hostFiles } from '../../src/platform/config/cluster-files.ts';
 import { readLogState } from '../../src/service/tracking/held-log.ts';
 import { openBrowser } from '../support/console-page.ts';
 import { consoleUrl, leave, withConsole } from '../support/console-walk.ts';
 import { Demo, HUB, NODES } from '../support/demo.ts';
 import { ImapClient } from '../support/imap-client.ts';
+import { LineSocket } from '../support/line-socket.ts';
 import { runHoldfast } from '../support/program.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
@@ -38,7 +40,10 @@ const shellSearch = () => runHoldfast(['Get-MessageTrackingLog', '-Recipients', 
 
 async function events(): Promise<readonly string[]> {
   const rows = await demo.cmdlet('Get-MessageTrackingLog', { MessageSubject: 'contract' });
-  return rows.map((row) => `${String(row['EventId'])} ${String(row['Server'])}`);
+  // A hub that has not found the active copy yet queues the message first.
+  return rows
+    .filter((row) => row['EventId'] !== 'QUEUE')
+    .map((row) => `${String(row['EventId'])} ${String(row['Server'])}`);
 }
 
 async function assertKept(warning: RegExp): Promise<void> {
@@ -53,6 +58,10 @@ async function assertKept(warning: RegExp): Promise<void> {
 test('tracking: all hosts run: each event is shown once, without a warning, and the witness has none', async () => {
   const { ports } = demo.description;
   await demo.cmdlet('Add-MailboxPermission', { Identity: BO, User: ANNA });
+  await waitFor('the front ends are open', async () => {
+    for (const port of [ports.smtp, ports.imap]) (await LineSocket.open(LOST_ADDRESS, port, HANG_LIMIT_MS)).destroy();
+    return true;
+  });
   const smtp = new SmtpClient({ address: LOST_ADDRESS, port: ports.smtp, protocol: 'smtp' });
   await smtp.send(
     { sender: 'b@far.test', recipients: [ANNA] },
