@@ -14,6 +14,8 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { brotliCompress } from 'node:zlib';
 import { build } from 'esbuild';
 import { buildIdOfFolder, sourcesIn } from './build-id.mjs';
 
@@ -150,12 +152,18 @@ const forBrowsers = await build({
   outdir: target,
   bundle: true,
   minify: true,
+  charset: 'utf8',
   format: 'esm',
   platform: 'browser',
   target: 'es2024',
   write: false,
   logLevel: 'warning',
 });
+
+/** The best compression takes a second, for which no user should wait after a start or a failover. */
+const brotliScripts = forBrowsers.outputFiles
+  .filter(({ path }) => basename(path) === 'webmail.js')
+  .map(async ({ path, contents }) => ({ path: `${path}.br`, contents: await promisify(brotliCompress)(contents) }));
 
 /** One classic script, because the viewer's frame can load nothing and starts its worker from the same text. */
 const pdfViewer = await build({
@@ -193,7 +201,8 @@ const allParts = {
   path: join(target, 'parts.json'),
   contents: JSON.stringify(Object.fromEntries(parts.map(({ path, text }) => [basename(path), text]))),
 };
-for (const { path, contents } of [...forBrowsers.outputFiles, ...pdfViewer.outputFiles, allParts, ...files]) {
+const pages = [...forBrowsers.outputFiles, ...(await Promise.all(brotliScripts)), ...pdfViewer.outputFiles];
+for (const { path, contents } of [...pages, allParts, ...files]) {
   const unfinished = `${path}.${process.pid}`;
   writeFileSync(unfinished, contents);
   renameSync(unfinished, path);

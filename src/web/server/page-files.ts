@@ -4,6 +4,11 @@ import type { PageFiles } from './pages.ts';
 
 export function readPage(name: string, folder: URL = new URL('./', import.meta.url)): PageFiles | undefined {
   const [script, style] = [new URL(`${name}.js`, folder), new URL(`${name}.css`, folder)];
+  const brotli = new URL(`${name}.js.br`, folder);
   if (!existsSync(script) || !existsSync(style)) return undefined;
-  return { script: readFileSync(script, 'utf8'), style: readFileSync(style, 'utf8') };
+  return {
+    script: readFileSync(script, 'utf8'),
+    style: readFileSync(style, 'utf8'),
+    ...(existsSync(brotli) && { brotliScript: readFileSync(brotli) }),
+  };
 }

@@ -11,6 +11,8 @@ import { staticFile } from './static-file.ts';
 export interface PageFiles {
   readonly script: string;
   readonly style: string;
+  /** The script, if the build has compressed it. */
+  readonly brotliScript?: Buffer;
 }
 
 /** All values are our own or checked, and are not escaped. */
@@ -77,7 +79,8 @@ export function sendPage(reply: FastifyReply, { name, title, withoutScript, poli
 }
 
 export function addPageFiles(app: FastifyInstance, { name, aliases = [] }: Page, files: PageFiles): void {
-  const [script, style] = [staticFile('text/javascript', files.script), staticFile('text/css', files.style)];
+  const script = staticFile('text/javascript', files.script, files.brotliScript);
+  const style = staticFile('text/css', files.style);
   for (const baseName of [name, ...aliases]) {
     app.get(`/${baseName}.js`, script);
     app.get(`/${baseName}.css`, style);

@@ -22,9 +22,10 @@ function chooseEncoding(acceptEncoding = ''): Encoding | undefined {
   return (['br', 'gzip'] as const).find((encoding) => accepted.includes(encoding));
 }
 
-export function staticFile(type: string, text: string) {
+/** `brotli` is the text, if it is compressed already. */
+export function staticFile(type: string, text: string, brotli?: Buffer) {
   const tag = `"${hash('sha256', text, 'base64url')}"`;
-  const compressed: Partial<Record<Encoding, Promise<Buffer>>> = {};
+  const compressed: Partial<Record<Encoding, Promise<Buffer> | Buffer | undefined>> = { br: brotli };
   return async ({ headers }: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => {
     // The tag is weak because all encodings share it.
     reply.header('etag', `W/${tag}`).header('cache-control', 'no-cache').header('vary', 'accept-encoding');
