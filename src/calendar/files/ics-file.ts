@@ -64,7 +64,7 @@ function essenceOf(block: Block): string {
   const details = isMeeting
     ? []
     : block.lines.filter((line) => /^(DTEND|DUE|RRULE|LOCATION|DESCRIPTION)[;:]/i.test(line));
-  return JSON.stringify([keyOf(block, 'dtstart'), keyOf(block, 'summary'), details.map(valueIn).sort()]);
+  return JSON.stringify([keyOf(block, 'dtstart'), keyOf(block, 'summary'), details.sort()]);
 }
 
 /** The file's components by UID and RECURRENCE-ID, and its zones. */

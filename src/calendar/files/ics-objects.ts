@@ -13,8 +13,9 @@ function readLine(line: string | undefined): JcalProperty | undefined {
 }
 
 export function valueIn(line: string | undefined): string {
-  const property = readLine(line);
-  return property === undefined ? '' : String(property[3]);
+  const value = readLine(line)?.[3] ?? '';
+  // A recurrence rule is parsed into an object without a prototype.
+  return typeof value === 'object' && !Array.isArray(value) ? JSON.stringify(value) : String(value);
 }
 
 const printBlock = (block: Block): string => wrap(block.name, block.lines.map(foldLine).join(''));

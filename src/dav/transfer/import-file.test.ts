@@ -172,4 +172,8 @@ test('import: edited copies that have kept their UID: each is stored once, and o
     (room) => `BEGIN:VEVENT\nUID:a\nDTSTART:20270104T090000Z\nLOCATION:${room}\nEND:VEVENT\n`,
   );
   assert.deepEqual(await bring(calendar, `BEGIN:VCALENDAR\n${events.join('')}END:VCALENDAR\n`), [2, 0, 0]);
+  const series = ['DAILY', 'WEEKLY'].map(
+    (rate) => `BEGIN:VEVENT\nUID:b\nDTSTART:20270104T090000Z\nRRULE:FREQ=${rate}\nEND:VEVENT\n`,
+  );
+  assert.deepEqual(await bring(calendar, `BEGIN:VCALENDAR\n${series.join('')}END:VCALENDAR\n`), [2, 0, 0]);
 });
