@@ -14,8 +14,8 @@ function readLine(line: string | undefined): JcalProperty | undefined {
 
 export function valueIn(line: string | undefined): string {
   const value = readLine(line)?.[3] ?? '';
-  // A recurrence rule is parsed into an object without a prototype.
-  return typeof value === 'object' && !Array.isArray(value) ? JSON.stringify(value) : String(value);
+  // A recurrence rule is parsed into an object without a prototype, for which `String` throws.
+  return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
 const printBlock = (block: Block): string => wrap(block.name, block.lines.map(foldLine).join(''));
