@@ -36,7 +36,7 @@ export class TrackingCopier {
     return await this.#states();
   }
 
-  /** Other hosts hear of a running log from its origin. */
+  /** The own log and those that have ended. Only its own host reports a log that is still being written. */
   async #states(): Promise<readonly LogState[]> {
     const [own, ...others] = (await this.#store.logs()).map(({ state }) => state);
     return [own as LogState, ...others.filter(({ endedMs }) => endedMs !== undefined)];
