@@ -1,7 +1,7 @@
 /** Checks the properties of an Email that a client sets apart from its content (RFC 8621 4.1.1). */
 import { isKeyword } from '../../mail/flags.ts';
 import { MAX_KEYWORDS } from '../../mail/limits.ts';
-import { folderObjectId } from '../../mailbox/account/object-ids.ts';
+import { foldersByObjectId } from '../../mailbox/account/object-ids.ts';
 import { SYSTEM_FLAGS } from '../../store/emails/email-keywords.ts';
 import type { Folder, MessageRow } from '../../store/mail-types.ts';
 import { mailCapability } from '../core/capabilities.ts';
@@ -18,7 +18,7 @@ export interface Metadata {
 /** Serves one method call. Invalid values throw a SetError. */
 export class MetadataParser {
   readonly #context: MethodContext;
-  #folders: ReadonlyMap<string, Folder> | undefined;
+  #folders: ReturnType<typeof foldersByObjectId> | undefined;
 
   constructor(context: MethodContext) {
     this.#context = context;
@@ -41,7 +41,7 @@ export class MetadataParser {
     const limit = mailCapability.maxMailboxesPerEmail;
     if (ids.size > Math.max(limit, currentCount))
       throw new SetError('tooManyMailboxes', `Cannot save the email: it may be in at most ${limit} mailboxes.`);
-    this.#folders ??= new Map(context.folders().map((folder) => [folderObjectId(context.store, folder), folder]));
+    this.#folders ??= foldersByObjectId(context.store, context.mailbox, context.folders());
     return [...ids].map((id) => this.#folders?.get(id) ?? refuse('mailboxIds', 'names no mailbox that holds mail'));
   }
 }

@@ -1,7 +1,7 @@
 /** Checks the filter and sort of a query, and decides how much of the index it has to read. */
 import * as v from 'valibot';
 import { readableFolders } from '../../mailbox/account/emails.ts';
-import { folderObjectId } from '../../mailbox/account/object-ids.ts';
+import { foldersByObjectId } from '../../mailbox/account/object-ids.ts';
 import { ALL_FOLDERS, type Subset } from '../../store/emails/email-rows.ts';
 import { MethodError } from '../core/errors.ts';
 import { type ArgumentsOf, type MethodContext, resolveId } from '../core/method.ts';
@@ -21,9 +21,11 @@ export type QueryPlan = ReturnType<typeof planQuery>;
 /** MethodError('invalidArguments' | 'unsupportedFilter' | 'unsupportedSort') */
 export function planQuery(args: Selection, context: MethodContext) {
   const { account, mailbox } = context;
-  const folders = readableFolders(account, mailbox.id);
-  const folderIds = new Map(folders.map((folder) => [folderObjectId(account.store, folder), folder.id]));
-  const folderIdOf = (id: string): number => folderIds.get(resolveId(context, id)) ?? NO_FOLDER;
+  let folders: ReturnType<typeof foldersByObjectId> | undefined;
+  const folderIdOf = (id: string): number => {
+    folders ??= foldersByObjectId(account.store, mailbox, readableFolders(account, mailbox.id));
+    return folders.get(resolveId(context, id))?.id ?? NO_FOLDER;
+  };
   const filter = parseFilter(args.filter, (condition) => parseCondition(condition, folderIdOf));
   const comparators = args.sort.map((comparator) => parseComparator(comparator, account.store));
   const conditions = allConditions(filter);

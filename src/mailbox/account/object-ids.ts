@@ -27,6 +27,15 @@ export function folderObjectIds(
   return new Map(withOwn.map(({ id, uidValidity }) => [id, printFolderId(mailbox.guid, uidValidity)]));
 }
 
+export function foldersByObjectId(
+  store: Pick<MailQueries, 'imported'>,
+  mailbox: Mailbox,
+  folders: readonly Folder[],
+): Map<string | undefined, Folder> {
+  const ids = folderObjectIds(store, mailbox, folders);
+  return new Map(folders.map((folder) => [ids.get(folder.id), folder]));
+}
+
 /** Problem('BodyNotFound' | 'BodyDamaged') */
 export function emailIdOf(store: MailQueries, bodyId: number): string {
   return printObjectId(store.messageIdentities.of(bodyId), 'emailId');
