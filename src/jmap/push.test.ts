@@ -33,7 +33,7 @@ async function follow(t: TestContext, types: readonly string[] | null) {
     await until(() => events.length > 0);
     return Object.keys(events.shift() ?? {});
   };
-  return { world, jo, stream, count, nextTypes };
+  return { world, jo, stream, count, events, nextTypes };
 }
 
 test("JMAP push: the webmail's types: follow scripts, labels and calendars, also after a failover", async (t) => {
@@ -64,6 +64,26 @@ test('JMAP push: all types: each kind of write is pushed while the clock stands 
   }
   await jo.call('Identity/get');
   while (!(await nextTypes()).includes('Identity'));
+});
+
+test("JMAP push: only messages change: the Mailboxes are not listed again, and the state is /get's", async (t) => {
+  const { jo, events } = await follow(t, ['Mailbox']);
+  const deliver = async (count = events.length): Promise<void> => {
+    await jo.store.deliver(newDelivery(count, [jo.user.address]));
+    await until(() => events.length > count);
+  };
+  for (const name of ['Plans', 'Ideas']) {
+    const { newState } = await jo.call('Mailbox/set', { create: { it: { name } } });
+    await until(() => events.at(-1)?.['Mailbox'] === newState);
+    // The folder's subscription may cause one more listing, which has ended after this delivery.
+    await deliver();
+    const listings = t.mock.method(jo.store, 'subscriptions');
+    await deliver();
+    assert.equal(listings.mock.callCount(), 0);
+    assert.equal(events.at(-1)?.['Mailbox'], (await jo.call('Mailbox/get')).state);
+    assert.equal(listings.mock.callCount(), 1);
+    listings.mock.restore();
+  }
 });
 
 test('JMAP push: a wait times out, or its stream ends: no state is computed, and nothing stays', async (t) => {

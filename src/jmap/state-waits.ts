@@ -107,7 +107,7 @@ export class StateWaits {
     const states = { ...kept };
     for (const type of kept ? mailTypes : pushedTypes)
       if (hasCapability(context.role, type.capability) && (types?.includes(type.name) ?? true))
-        states[type.name] = await type.state(context);
+        states[type.name] = await type.state(context, kept?.[type.name]);
     if (kept === undefined) for (const type of pageTypesIn(types, context)) states[type] = pageState(type, context);
     return states;
   }

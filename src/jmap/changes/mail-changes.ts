@@ -26,9 +26,9 @@ export const mailChanges: readonly JmapMethod[] = [mailboxChanges, loggedChanges
 export const mailTypes: readonly PushedType[] = TYPES.map((name) => ({
   name,
   capability: MAIL,
-  async state(context) {
+  async state(context, last) {
     const emails = await openEmails(context.account, context.mailbox.id, 'recent');
-    return name === 'Mailbox' ? await emails.mailboxState(await mailboxOutline(context)) : emails.state(name);
+    return name === 'Mailbox' ? await emails.mailboxState(last ?? (await mailboxOutline(context))) : emails.state(name);
   },
 }));
 

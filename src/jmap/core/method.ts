@@ -154,6 +154,9 @@ export function resolveId({ createdIds }: Pick<MethodContext, 'createdIds'>, id:
 export interface PushedType {
   readonly name: string;
   readonly capability: string;
-  /** The state as /get returns it. It is read after every change of the mailbox, so it must be cheap. */
-  state(context: AccountContext): string | Promise<string>;
+  /**
+   * The state as /get returns it. It is read after every change of the mailbox, so it must be cheap. `last` is the
+   * previous result, if only messages have changed since.
+   */
+  state(context: AccountContext, last?: string): string | Promise<string>;
 }

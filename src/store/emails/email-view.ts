@@ -178,7 +178,7 @@ export class EmailView implements Emails {
   }
 
   /** With gaps, the state ends in another tag, so its changes list every Mailbox, as after a change of rights. */
-  async mailboxState(outline: readonly OutlineEntry[]): Promise<string> {
+  async mailboxState(outline: readonly OutlineEntry[] | string): Promise<string> {
     const counts = [...this.#coverage].map(([id, gaps]) => `${id} ${gaps.totalEmails} ${gaps.unreadEmails}`).sort();
     const state = await new MailboxStates(this.#index, this.#log, this.#scope).state(outline);
     return counts.length === 0 ? state : `${state}p${shortHash(counts.join())}`;

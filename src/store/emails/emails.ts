@@ -87,8 +87,8 @@ export interface Emails {
   counts(folderId: number): Promise<FolderCounts>;
   /** Undefined if the changes cannot be calculated from that state. */
   changes(type: 'Email' | 'Thread', sinceState: string, maxChanges: number): Promise<Changes | undefined>;
-  /** `outline` lists all Mailboxes that the user sees. */
-  mailboxState(outline: readonly OutlineEntry[]): Promise<string>;
+  /** `outline` lists all Mailboxes that the user sees. An earlier state can stand for it while it is unchanged. */
+  mailboxState(outline: readonly OutlineEntry[] | string): Promise<string>;
   mailboxChanges(
     outline: readonly OutlineEntry[],
     sinceState: string,

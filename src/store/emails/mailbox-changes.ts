@@ -25,7 +25,8 @@ export class MailboxStates {
     this.#mailboxId = mailboxId;
   }
 
-  async state(outline: readonly OutlineEntry[]): Promise<string> {
+  async state(outline: readonly OutlineEntry[] | string): Promise<string> {
+    if (typeof outline === 'string') return `${outline.split('_', 1)[0]}_${this.#log.state('Mailbox')}`;
     const saved = await mapInTurns(
       outline,
       emailLimits.outlineEntriesPerStep,
