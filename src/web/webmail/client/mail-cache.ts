@@ -241,8 +241,11 @@ export class MailCache extends Observable {
 
   /**
    * Syncs after a pushed change, unless its states are already known, as they usually are after the page's own write.
+   * While a change is saved in several batches, only new mail causes a sync. Each batch would cause one otherwise.
    */
   async syncTo(states: Readonly<Record<string, string>>): Promise<void> {
+    const isSavingBatches = (): boolean => this.#overlays.values().some(({ size }) => size > limits.batchIds);
+    while (!('EmailDelivery' in states) && isSavingBatches()) await this.nextChange();
     await this.#queue;
     const { Email = this.#state, Mailbox = this.mailboxState } = states;
     if (Email !== this.#state || Mailbox !== this.mailboxState || this.error !== undefined)

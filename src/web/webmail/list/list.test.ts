@@ -120,6 +120,18 @@ test('webmail cache: a pushed state: is fetched unless a sync has reached it, ev
   assert.equal(server.requests, 3);
 });
 
+test('webmail cache: pushes during a save in batches: only new mail is fetched before its end', async () => {
+  const { server, cache } = await open(0);
+  Object.assign(server, { updated: [], requests: 0 });
+  const remove = cache.overlay(new Map(Array.from({ length: limits.batchIds + 1 }, (_, id) => [`${id}`, {}])));
+  const pushes = ['first', 'second', 'third'].map((Email) => cache.syncTo({ Email }));
+  await cache.syncTo({ Email: 'fourth', EmailDelivery: 'new' });
+  assert.equal(server.requests, 1);
+  remove();
+  await Promise.all(pushes);
+  assert.equal(server.requests, 2);
+});
+
 test('webmail list: an unsaved move: hides the row until its overlay is removed', async () => {
   const { cache, list } = await open(0);
   const before = list.page;
