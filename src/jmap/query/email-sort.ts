@@ -1,7 +1,7 @@
 /** The comparators of Email/query (RFC 8621 4.4.2). Header fields sort as in IMAP (RFC 5256, RFC 5957). */
 import * as v from 'valibot';
 import type { Steps } from '../../base/async/turns.ts';
-import { decodeEnvelope } from '../../mail/message/structure/structure-codec.ts';
+import { decodeDateField, decodeEnvelope } from '../../mail/message/structure/structure-codec.ts';
 import { EMPTY_COLUMN, joined, newRows } from '../../mail/order/key-column.ts';
 import { type ColumnOrder, sortedRows } from '../../mail/order/sorted-rows.ts';
 import { textCharset } from '../../mail/search/decoded-text.ts';
@@ -66,6 +66,7 @@ function messageKey(store: MailQueries, name: SortName, { first }: Candidate): S
     internalDateMs: receivedMs,
     sizeBytes,
     charset: () => textCharset(store.structure(bodyId).root),
+    dateField: () => decodeDateField(store.keptStructure(bodyId).bytes),
     envelope: () => decodeEnvelope(store.keptStructure(bodyId).bytes),
     header: () => store.stored.uncheckedHeader(bodyId),
   });

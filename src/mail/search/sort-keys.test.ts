@@ -13,7 +13,12 @@ function keyOf(name: KeyName, header: string): MessageKey {
   const bytes = Buffer.from(`${header}\r\n\r\n`, 'latin1');
   const { envelope } = parseMessage(bytes);
   const message = { internalDateMs: 5_500, sizeBytes: bytes.length, charset: () => 'koi8-r' };
-  return keyOfMessage(name, { ...message, envelope: () => envelope, header: () => bytes });
+  return keyOfMessage(name, {
+    ...message,
+    dateField: () => envelope.date,
+    envelope: () => envelope,
+    header: () => bytes,
+  });
 }
 
 /** The steps of RFC 5256 2.1, word for word. */

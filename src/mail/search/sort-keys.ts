@@ -2,7 +2,7 @@
  * The keys for sorting and threading (RFC 5256 3, RFC 5957 3). Every key is a number and some texts, so that one kind
  * of column holds them all (order/key-column.ts). The fields are untrusted, so each key has a small size limit.
  */
-import { parseMessageDate } from '../internal-date.ts';
+import { parseMessageDate, parseMessageDay } from '../internal-date.ts';
 import { MAX_SORT_FIELD_CHARACTERS, MAX_SORT_KEY_CHARACTERS, MAX_THREAD_REFERENCES } from '../limits.ts';
 import { type Charset, decodeRawText } from '../message/encoding/charset.ts';
 import { decodedWords } from '../message/encoding/encoded-word.ts';
@@ -13,13 +13,14 @@ import { FieldNames } from '../message/header/field-names.ts';
 import { findFields } from '../message/header/header.ts';
 
 export type SortName = 'arrival' | 'date' | 'size' | 'subject' | 'from' | 'to' | 'cc' | 'displayFrom' | 'displayTo';
-export type KeyName = SortName | 'references';
+export type KeyName = SortName | 'references' | 'sentDay';
 
 /**
  * Dates (in seconds) and sizes are the number; the others sort by their one text, or have none.
  *
  *   subject      the number is 1 for a reply or a forward
  *   references   the texts stand for the ids of its ancestors, the oldest first; if the number is 1, its own follows
+ *   sentDay      for searches: the number is that of `parseMessageDay`, or 0 if the field cannot be read
  */
 export interface MessageKey {
   /** An integer. */
@@ -32,6 +33,7 @@ export interface SortedMessage {
   readonly internalDateMs: number;
   readonly sizeBytes: number;
   readonly charset: Charset;
+  dateField(): string | null;
   envelope(): Envelope;
   /** The start of the message, with all of its header unless that is very long. */
   header(): Buffer;
@@ -53,7 +55,9 @@ export function keyOfMessage(name: KeyName, message: SortedMessage): MessageKey 
     case 'arrival':
       return timeKey(message.internalDateMs);
     case 'date':
-      return timeKey(parseMessageDate(message.envelope().date ?? '') ?? message.internalDateMs);
+      return timeKey(parseMessageDate(message.dateField() ?? '') ?? message.internalDateMs);
+    case 'sentDay':
+      return { number: parseMessageDay(message.dateField() ?? '') ?? 0, texts: NO_TEXTS };
     case 'size':
       return { number: message.sizeBytes, texts: NO_TEXTS };
     case 'subject': {

@@ -23,8 +23,8 @@ const VISITOR = { guid: 'a'.repeat(32), address: 'vi@branch.example' };
 const TEAM = { guid: 'b'.repeat(32), address: 'team@example.org' };
 const FIRST = UidSet.of([1]);
 
-function message(subject: string, flags = 0) {
-  const bytes = Buffer.from(`Subject: ${subject}\r\n\r\n`);
+function message(subject: string, flags = 0, date = '') {
+  const bytes = Buffer.from(`${date && `Date: ${date}\r\n`}Subject: ${subject}\r\n\r\n`);
   return { bytes, structure: parseMessage(bytes), flags, keywords: [], internalDateMs: 0 };
 }
 
@@ -231,4 +231,33 @@ test('account: a delegate who may only read: every change of the mailbox is refu
   for (const change of changes) await assert.rejects(change, { code: 'NotPermitted' }, String(change));
   await reader.changeFlags(inbox, FIRST, { operation: 'add', flags: FLAG_SEEN, keywords: ['Mine'] });
   assert.equal(journal.records.length, records);
+});
+
+test('account: searches by the day of sending: read each date once, and follow new and removed messages', async (t) => {
+  const { jo, inbox } = await office();
+  const dates = ['1 Jan 2020 23:59 -0800', '2 Jan 2020 00:01 +0900', 'soon', '1 Jan 1970 12:00 +0000'];
+  const append = () =>
+    jo.append(
+      inbox,
+      dates.map((date) => message('dated', 0, date)),
+    );
+  const found = async (key: 'senton' | 'sentsince' | 'sentbefore') => [
+    ...(await searchFolder(jo, new FolderView(jo, inbox), { key, dayMs: Date.UTC(2020, 0, 1) })),
+  ];
+  await append();
+  assert.deepEqual(
+    [await found('senton'), await found('sentsince'), await found('sentbefore')],
+    [[2], [2, 3], [1, 4, 5]],
+  );
+  await jo.move(inbox, UidSet.of([1, 3]), await jo.createFolder('Old'));
+  await append();
+  const reads = t.mock.method(jo.store, 'keptStructure');
+  assert.deepEqual(
+    [await found('senton'), await found('sentsince')],
+    [
+      [2, 6],
+      [2, 6, 7],
+    ],
+  );
+  assert.equal(reads.mock.callCount(), dates.length);
 });

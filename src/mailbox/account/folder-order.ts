@@ -5,7 +5,7 @@
  * `uids` are ascending and in the view. Results are indexes into them. Problem('BodyDamaged')
  */
 import type { Steps } from '../../base/async/turns.ts';
-import { decodeEnvelope } from '../../mail/message/structure/structure-codec.ts';
+import { decodeDateField, decodeEnvelope } from '../../mail/message/structure/structure-codec.ts';
 import { joined, type KeyColumn, missingIn, newRows, rowsOf } from '../../mail/order/key-column.ts';
 import { type ColumnOrder, sortedRows } from '../../mail/order/sorted-rows.ts';
 import { type Threads, threadsByReferences, threadsBySubject } from '../../mail/order/threads.ts';
@@ -52,6 +52,11 @@ export function threadMessages(
   return account.slice.throughAlone(view.folder.id, threaded({ account, view, uids }, threading));
 }
 
+/** Returns the key 'sentDay' of each message. */
+export async function sentDays(account: Account, view: FolderView, uids: Uint32Array): Promise<Float64Array> {
+  return (await account.slice.throughAlone(view.folder.id, columnOf({ account, view, uids }, 'sentDay'))).numbers;
+}
+
 function* sorted(messages: Messages, criteria: readonly SortCriterion[]): Steps<Uint32Array> {
   const orders = new Map<SortName, ColumnOrder>();
   // A repeated sort key cannot change the order.
@@ -87,6 +92,7 @@ function* keysOf({ account, view, uids }: Messages, name: KeyName): Generator<re
       internalDateMs,
       sizeBytes,
       charset: () => textCharset(store.structure(bodyId).root),
+      dateField: () => decodeDateField(store.keptStructure(bodyId).bytes),
       envelope: () => decodeEnvelope(store.keptStructure(bodyId).bytes),
       header: () => store.stored.uncheckedHeader(bodyId),
     });

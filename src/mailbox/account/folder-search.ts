@@ -3,9 +3,10 @@
  * it and the content index cannot decide.
  */
 import { isProblem } from '../../base/problem.ts';
-import { flagTest, matches, needsContent, needsThreads, type SearchKey } from '../../mail/search/search.ts';
+import { flagTest, hasKey, matches, needsContent, needsThreads, type SearchKey } from '../../mail/search/search.ts';
 import { NOT_THERE } from '../../store/messages/message-blocks.ts';
 import type { Account } from './account.ts';
+import { sentDays } from './folder-order.ts';
 import { IndexedSearch } from './indexed-search.ts';
 import { LargeMessageSearch } from './large-message-search.ts';
 import { accountLimits } from './limits.ts';
@@ -45,13 +46,15 @@ async function matching(
   const index = await IndexedSearch.ask(store, view.folder.id, key);
   slice.begin();
   const uids = index === undefined ? named : await slice.through(index.candidates(key, named));
+  const days = hasKey(key, ['sentbefore', 'senton', 'sentsince']) ? await sentDays(account, view, uids) : undefined;
   const found = new Uint32Array(uids.length);
-  let count = 0;
+  let [count, at] = [0, 0];
   const readsContent = needsContent(key);
   const large = new LargeMessageSearch(account, key);
   let unwatched = 0;
   for (const row of messageRows(account, view, uids)) {
-    const message = new SearchedMessage(store, view, row, index);
+    at = uids.indexOf(row.uid, at);
+    const message = new SearchedMessage(store, view, row, index, days?.[at]);
     try {
       const isFound = large.isFor(row) ? await large.matches(message, row) : matches(key, message);
       if (isFound) found[count++] = row.uid;

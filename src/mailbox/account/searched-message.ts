@@ -1,7 +1,6 @@
 /** One message during a search. Everything beyond its row is read lazily. */
-import { parseMessageDay } from '../../mail/internal-date.ts';
 import { decodeEncodedWords } from '../../mail/message/encoding/encoded-word.ts';
-import { decodeDateField, decodeEnvelope } from '../../mail/message/structure/structure-codec.ts';
+import { decodeEnvelope } from '../../mail/message/structure/structure-codec.ts';
 import { type DecodedField, decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';
 import { type ContentKey, type SearchableMessage, wasSent } from '../../mail/search/search.ts';
 import { foldForSearch } from '../../mail/search/search-fold.ts';
@@ -19,12 +18,15 @@ export class SearchedMessage implements SearchableMessage {
   readonly #folder: SearchedFolder;
   readonly #row: MessageRow;
   readonly #index: IndexedSearch | undefined;
+  readonly #sentDayMs: number;
   #header: readonly DecodedField[] | undefined;
   #headerBytes: number | undefined;
   #text: string | undefined;
   #subject: string | undefined;
 
-  constructor(store: MailQueries, folder: SearchedFolder, row: MessageRow, index: IndexedSearch | undefined) {
+  /** If `sentDayMs` is 0, the day is read from the header. */
+  constructor(store: MailQueries, folder: SearchedFolder, row: MessageRow, index?: IndexedSearch, sentDayMs = 0) {
+    this.#sentDayMs = sentDayMs;
     this.#store = store;
     this.#folder = folder;
     this.#row = row;
@@ -88,8 +90,7 @@ export class SearchedMessage implements SearchableMessage {
 
   indexed(key: ContentKey): boolean | undefined {
     if (!('dayMs' in key)) return this.#index?.tell(key, this.#row.uid);
-    const dayMs = parseMessageDay(decodeDateField(this.#store.keptStructure(this.#row.bodyId).bytes) ?? '');
-    return dayMs === undefined ? undefined : wasSent(key, dayMs);
+    return this.#sentDayMs === 0 ? undefined : wasSent(key, this.#sentDayMs);
   }
 
   foldedText(): string {
