@@ -232,6 +232,30 @@ test('case 25: the abandoned history had skipped ahead too: its UIDs are reused 
     assert((await stage.look()).uidValidity > before.uidValidity);
   }));
 
+test('case 25: an epoch is granted twice, and the other copy knows of no commit in it: it is still a fork', () =>
+  scenario(async (stage) => {
+    const { active, passive, cluster } = stage;
+    for (const host of [active, passive]) host.losePower();
+    active.start();
+    await stage.deliver();
+    await stage.sleep(QUIET_MS);
+    const revert = snapshotMajority(cluster, [active]);
+    active.losePower();
+    active.start();
+    await stage.deliver(2);
+    const before = await stage.look();
+    passive.start();
+    await stage.inSync([active, passive], TAKEOVER_MS);
+    // The passive copy loses power before it has saved its commit marker.
+    revert();
+    active.start();
+    await stage.deliver(60);
+    passive.start();
+    await hasMessages(stage, 63);
+    assert.deepEqual(forksOf(stage), [[passive.name, 'copy']]);
+    assert((await stage.look()).uidValidity > before.uidValidity);
+  }));
+
 test('case 25: the log no longer reaches back to the fork: its mail is merged from the database, and the packs are kept', () =>
   scenario(async (stage) => {
     const { active, passive } = stage;

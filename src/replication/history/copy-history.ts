@@ -154,9 +154,11 @@ export class CopyHistory {
     if (files.log.epochEnds.length === 0) return 'unchanged';
     const facts = await this.#compareWith(source, epoch);
     const { commonLsn } = facts;
-    const note = isFork(facts) ? this.#foundFork(source, facts) : undefined;
+    // Different records under one LSN prove that an epoch was granted twice, whatever this copy knows to be committed.
+    const sharesLsns = commonLsn > 0 && commonLsn < proposedLsn;
+    const note = sharesLsns || isFork(facts) ? this.#foundFork(source, facts) : undefined;
     const cutLsn = note === undefined && commonLsn === 0 ? endBeforeUnverified(facts) : commonLsn;
-    if (cutLsn === undefined || (note === undefined && commonLsn > 0 && commonLsn >= proposedLsn)) return 'unchanged';
+    if (cutLsn === undefined || (note === undefined && commonLsn > 0)) return 'unchanged';
     if (note !== undefined && (commonLsn === 0 || files.committedLsn > commonLsn)) {
       this.#heldFork = { ...note, behindLsn: forkPoint(facts), isBeyondLog: commonLsn === 0 };
       return 'needs-seed';

@@ -28,8 +28,10 @@ export function snapshotMachine(cluster: SimulatedCluster, host: SimulatedHost):
 export function snapshotMajority(cluster: SimulatedCluster, hosts: readonly SimulatedHost[]): () => void {
   const reverts = [...hosts.map((host) => snapshotMachine(cluster, host)), snapshotVote(cluster, cluster.share)];
   const epoch = cluster.group?.epoch ?? 0;
+  // One skip covers a copy's whole absence (C16), so a start from this snapshot skips nothing.
+  const hasSkipped = cluster.group?.unverified !== undefined;
   return () => {
-    const forgetsSkip = (cluster.group?.epoch ?? 0) > epoch + UNVERIFIED_EPOCH_SKIP;
+    const forgetsSkip = hasSkipped || (cluster.group?.epoch ?? 0) > epoch + UNVERIFIED_EPOCH_SKIP;
     for (const host of cluster.hosts) host.losePower();
     for (const revert of reverts) revert();
     // Without a surviving copy only an archive can prove anything.
