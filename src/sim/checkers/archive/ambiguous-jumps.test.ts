@@ -20,3 +20,12 @@ test('ambiguous jumps: only a downtime at the jump, or beside the shorter and ri
   assert.equal(isAmbiguous(spans, 230), true, 'the right side is shorter');
   assert.equal(isAmbiguous(spans, 370), false, 'the wrong side is shorter');
 });
+
+test('ambiguous jumps: two downtimes around the right side: they exempt a restore if they hide the jump together', () => {
+  const count = (gapMinutes: number, endMinutes: number): number => {
+    const right = Array.from({ length: 11 }, (_, n) => gapMinutes + 10 * n);
+    const sendings = [...right, gapMinutes + 100 + endMinutes].map((at) => ({ atMs: at * MINUTE_MS, errorMs: 0 }));
+    return ambiguousRanges([{ atMs: 0, errorMs: 180 * MINUTE_MS }, ...sendings]).length;
+  };
+  assert.deepEqual([count(80, 70), count(80, 50), count(30, 120), count(130, 30)], [1, 0, 0, 0]);
+});

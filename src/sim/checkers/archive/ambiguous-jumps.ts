@@ -24,10 +24,18 @@ export function ambiguousRanges(sendings: readonly Sending[]): { fromMs: number;
     const backMs = before.errorMs - after.errorMs;
     if (backMs <= LARGE_JUMP_MS) return [];
     const hidingMs = backMs - LARGE_JUMP_MS;
-    const earlier = sideOf(before, sendings.slice(0, index).reverse(), hidingMs);
-    const later = sideOf(after, sendings.slice(index), hidingMs);
+    const sidesUpTo = (downtimeMs: number): [Side, Side] => [
+      sideOf(before, sendings.slice(0, index).reverse(), downtimeMs),
+      sideOf(after, sendings.slice(index), downtimeMs),
+    ];
+    const [earlier, later] = sidesUpTo(hidingMs);
     const [wrong, right] = earlier.isWrong ? [earlier, later] : [later, earlier];
-    const isHidden = after.atMs - before.atMs >= hidingMs;
+    const gapMs = after.atMs - before.atMs;
+    // If the right side lies between two downtimes, an error on that side explains the same dates with one downtime.
+    const isBetweenDowntimes =
+      gapMs > LARGE_JUMP_MS &&
+      sidesUpTo(Math.max(LARGE_JUMP_MS, hidingMs - gapMs)).some((side) => !side.isWrong && side.endsAtDowntime);
+    const isHidden = gapMs >= hidingMs || isBetweenDowntimes;
     if (!isHidden && !(right.endsAtDowntime && right.lengthMs <= wrong.lengthMs)) return [];
     return { fromMs: before.atMs - earlier.lengthMs - backMs, toMs: after.atMs + later.lengthMs + backMs };
   });
