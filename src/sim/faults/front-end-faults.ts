@@ -65,6 +65,8 @@ export const frontEndFaults = {
     const card = network.names.at(-1) ?? '';
     story.tell(frontEnd.host, `the cable of ${card} is out`);
     frontEnd.isCableOut = true;
+    // The cable may be back before the checkers' next regular sample.
+    cluster.sample();
     for (const other of others) network.cutNetwork(card, frontEnd.host, other);
     const heal = cut(cluster, bothWays(frontEnd.host, [CLIENTS, hub.name, share]));
     return () => {
