@@ -213,30 +213,37 @@ function isNew(address: string, folder: string): boolean {
   return address === 'user1@example.test' && folder.startsWith('Other Users/info@example.test/');
 }
 
-/** With `maySkip`, the next UID of a folder may be higher than it was. */
-async function assertMailboxes(demo: Demo, expected: Mailboxes, maySkip: boolean): Promise<void> {
+/** The next UID of a folder may be higher than it was. Returns whether one is. */
+async function assertMailboxes(demo: Demo, expected: Mailboxes): Promise<boolean> {
+  let hasSkipped = false;
   for (const [address, mailbox] of Object.entries(expected)) {
     const found = await readMailbox(demo, address);
     const recorded = Object.entries(found.folders).filter(([name]) => name in mailbox.folders || !isNew(address, name));
     const folders = recorded.map(([name, folder]) => {
       const before = mailbox.folders[name]?.uidNext ?? 0;
-      return [name, maySkip ? { ...folder, uidNext: Math.min(folder.uidNext, before) } : folder];
+      hasSkipped ||= folder.uidNext > before;
+      return [name, { ...folder, uidNext: Math.min(folder.uidNext, before) }];
     });
     assert.deepEqual({ ...found, folders: Object.fromEntries(folders) }, mailbox, address);
   }
+  return hasSkipped;
 }
 
-/** On a busy machine, one node may start so late that the other serves without it (C19). */
-function hasSkippedUids(demo: Demo): boolean {
-  return demo.description.hosts.some(({ name }) => demo.hostLog(name).includes('"skipsUids":true'));
+/**
+ * On a busy machine, one node may start so late that the other serves without it (C19). A host writes its log in the
+ * background, so clients can see the skip before the log has it.
+ */
+async function waitForLoggedSkip(demo: Demo): Promise<void> {
+  const isLogged = () => demo.description.hosts.some(({ name }) => demo.hostLog(name).includes('"skipsUids":true'));
+  await waitFor('a host has logged why its UIDs skipped ahead', () => Promise.resolve(isLogged() || undefined));
 }
 
 /** What mail programs, calendar programs and browsers see. With `isSkipExpected`, UIDs may have skipped ahead. */
 export async function assertClientsSeeTheSame(demo: Demo, release: string, isSkipExpected = false): Promise<void> {
-  const maySkip = isSkipExpected || hasSkippedUids(demo);
-  await assertMailboxes(demo, mailboxesOf(release), maySkip);
+  const hasSkipped = await assertMailboxes(demo, mailboxesOf(release));
+  if (hasSkipped && !isSkipExpected) await waitForLoggedSkip(demo);
   const web = webOf(release);
-  if (web) await assertWeb(demo, web, maySkip);
+  if (web) await assertWeb(demo, web, isSkipExpected || hasSkipped);
   if (has(release, 'published.txt')) await assertPublished(demo, read(release, 'published.txt').trim());
 }
 
