@@ -249,6 +249,7 @@ test('case 25: an epoch is granted twice, and the other copy knows of no commit 
     // The passive copy loses power before it has saved its commit marker.
     revert();
     active.start();
+    // This makes the reverted log the longer one. Otherwise the active copy would step down when the other returns.
     await stage.deliver(60);
     passive.start();
     await hasMessages(stage, 63);

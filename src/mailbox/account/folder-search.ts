@@ -53,7 +53,7 @@ async function matching(
   const large = new LargeMessageSearch(account, key);
   let unwatched = 0;
   for (const row of messageRows(account, view, uids)) {
-    at = uids.indexOf(row.uid, at);
+    if (days !== undefined) at = uids.indexOf(row.uid, at);
     const message = new SearchedMessage(store, view, row, index, days?.[at]);
     try {
       const isFound = large.isFor(row) ? await large.matches(message, row) : matches(key, message);

@@ -1,4 +1,5 @@
 /** Folder, message and thread ids for all protocols (RFC 8474 1): a letter, then hex, as section 8.1 advises. */
+import { present } from '../../base/assert.ts';
 import { printFolderId } from '../../mail/mailbox-name.ts';
 import type { MessageIdentity } from '../../mail/message/identity.ts';
 import type { Folder, Mailbox } from '../../store/mail-types.ts';
@@ -31,9 +32,9 @@ export function foldersByObjectId(
   store: Pick<MailQueries, 'imported'>,
   mailbox: Mailbox,
   folders: readonly Folder[],
-): Map<string | undefined, Folder> {
+): Map<string, Folder> {
   const ids = folderObjectIds(store, mailbox, folders);
-  return new Map(folders.map((folder) => [ids.get(folder.id), folder]));
+  return new Map(folders.map((folder) => [present(ids.get(folder.id), 'Each folder has an id'), folder]));
 }
 
 /** Problem('BodyNotFound' | 'BodyDamaged') */
