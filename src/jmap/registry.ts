@@ -10,6 +10,7 @@ import { emailParse } from './email/email-parse.ts';
 import { emailSet } from './email/email-set.ts';
 import { searchSnippetGet } from './email/search-snippet-get.ts';
 import { mailboxGet } from './mailboxes/get.ts';
+import { mailboxMarkRead, mailboxMarkUnread } from './mailboxes/mark-read.ts';
 import { mailboxQuery, mailboxQueryChanges } from './mailboxes/query.ts';
 import { mailboxSet } from './mailboxes/set.ts';
 import { subscriptionMethods } from './push/subscription-methods.ts';
@@ -30,6 +31,8 @@ export const jmapMethods: readonly JmapMethod[] = [
   mailboxSet,
   mailboxQuery,
   mailboxQueryChanges,
+  mailboxMarkRead,
+  mailboxMarkUnread,
   ...sendingMethods,
   // Emails
   emailGet,

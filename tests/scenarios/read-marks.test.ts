@@ -153,6 +153,17 @@ test('read marks: users mark by JMAP: keywords, filters, counts and changes are 
   assert.equal((await unseen(await open(anna))).split(' ').length, 2);
 });
 
+test('read marks: a user marks a folder as read, and undoes that: only her own marks change', async (t) => {
+  const { anna, bo, cy, open, visit, jmap } = await office(t);
+  await ask(await open(anna), 'STORE 3 +FLAGS (\\Seen)');
+  const [{ id }] = (await jmap(cy, 'Mailbox/get', {})).list;
+  const unread = async () => Array.fromAsync([await open(anna), await open(bo), await visit(cy)], unseen);
+  const { uids } = await jmap(cy, 'Mailbox/markRead', { id });
+  assert.deepEqual(await unread(), ['2 4', '2 3 4', '']);
+  await jmap(cy, 'Mailbox/markUnread', { id, uids });
+  assert.deepEqual(await unread(), ['2 4', '2 3 4', '2 3 4']);
+});
+
 test('read marks: a failover, and moves of the user and of the mailbox: they stay', async (t) => {
   const { world, info, anna, bo, open } = await office(t);
   await ask(await open(anna), 'STORE 2 +FLAGS (\\Seen)');

@@ -17,6 +17,8 @@ export const jmapLimits = {
   pageIds: coreLimits.maxObjectsInGet,
   /** Ids in the response to any other /query, about 9 MB. Some clients never ask for a second page. */
   queryIds: 250_000,
+  /** The messages that one Mailbox/markRead or Mailbox/markUnread changes. */
+  markedMessages: 4_096,
   /** The invalid properties that one error names. */
   invalidProperties: 100,
   /** The JSON of all responses to one request. */

@@ -34,8 +34,8 @@ export const walk: Walk = async (page, demo) => {
   assert.ok(loadedBytes > 20_000 && loadedBytes < FIRST_LOAD_BYTES, `the first load has ${loadedBytes} bytes`);
   assert.equal(await page.title(), `(3) Inbox – ${USER}`);
   await checkView(page, 'inbox');
-  const steps = [useKeys, search, manageFolders, surviveErrors, scroll, shareStream, stayInBackground, readShared];
-  for (const step of [...steps, usePhone]) await step(page, demo);
+  const steps = [useKeys, search, manageFolders, surviveErrors, scroll, markAllRead, shareStream, stayInBackground];
+  for (const step of [...steps, readShared, usePhone]) await step(page, demo);
   await page.route('**/.well-known/jmap', (route) => route.fulfill({ status: 404 }));
   await page.goto(webmailUrl(demo));
   await page.locator('.shell nav > button').click();
@@ -177,6 +177,21 @@ async function scroll(page: Page, demo: Demo): Promise<void> {
   await folderMenu(page, 'Reports', 'Empty folder');
   await shows(page, 'Move 2 messages from “Reports” to Trash?');
   await button(page, 'Cancel').click();
+}
+
+/** The second time, the server responds like a copy of the last release. */
+async function markAllRead(page: Page): Promise<void> {
+  const unknown = { json: { methodResponses: [['error', { type: 'unknownMethod' }, 'call']] } };
+  for (const isOld of [false, true]) {
+    await page.route('**/jmap/api', (route) =>
+      isOld && route.request().postData()?.includes('Mailbox/markRead') ? route.fulfill(unknown) : route.continue(),
+    );
+    await folderMenu(page, 'Reports', 'Mark all as read');
+    await folder(page, 'Reports').waitFor();
+    await button(page, 'Undo').click();
+    await folder(page, 'Reports, 2 unread').waitFor();
+    await page.unrouteAll();
+  }
 }
 
 /** The newer tab takes over the event stream, and hands it back when it closes. */

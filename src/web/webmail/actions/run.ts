@@ -11,7 +11,7 @@ import { Value } from '../client/observable.ts';
 import { isOffline, OfflineError } from '../client/offline.ts';
 import { type EmailState, invertPatch, type Patch, STATE_PROPERTIES } from '../client/patches.ts';
 import { queryRange } from '../client/queries.ts';
-import { JmapError } from '../client/responses.ts';
+import { isJmapError, JmapError } from '../client/responses.ts';
 import type { EmailSummary, Mailbox, SetResponse } from '../client/types.ts';
 import { cancelAll, cancelScheduled, type Scheduled, scheduleAgain, scheduledAmong } from '../compose/scheduled.ts';
 import type { MailAction } from '../contracts.ts';
@@ -34,6 +34,11 @@ import {
 import { copyEmails, type ForeignFolder, foreignFolders, hasForeignFolder } from './transfer.ts';
 
 type Patches = ReadonlyMap<string, Patch>;
+
+interface MarkedPage {
+  readonly uids: string | null;
+  readonly afterUid: number | null;
+}
 
 /** Describes a long action while it runs. */
 export const progress = new Value('');
@@ -104,6 +109,31 @@ export class Actions {
   markRead(emails: readonly EmailState[]): void {
     const patches = planMark('read', emails, this.#place);
     if (patches.size > 0) save(this.#cache, patches).catch(showError);
+  }
+
+  /** The server finds the unread messages, so the page need not load them. It reports them in pages, for the undo. */
+  async markAllRead(id: string): Promise<void> {
+    if (isRefusedOffline()) return;
+    const cache = this.#cache;
+    const patches = planMark('read', cache.emailsIn(id), this.#place);
+    const pages: string[] = [];
+    const mark = async (): Promise<void> => {
+      for (let afterUid: number | null = 0; afterUid !== null;) {
+        const page: MarkedPage = await cache.call('Mailbox/markRead', { id, afterUid });
+        if (page.uids !== null) pages.push(page.uids);
+        afterUid = page.afterUid;
+      }
+    };
+    const unmark = async (): Promise<void> => {
+      for (const uids of pages) await cache.call('Mailbox/markUnread', { id, uids });
+    };
+    const saved = showWhileSaving(cache, patches, mark).catch(async (error: unknown) => {
+      // A copy of the last release lacks the method.
+      if (!isJmapError(error, 'unknownMethod')) throw error;
+      closeLastToast?.();
+      await this.run('read', await this.collect({ inMailbox: id, notKeyword: '$seen' }));
+    });
+    offerUndo(markedTexts.read, saved, () => void showWhileSaving(cache, inverted(patches), unmark).catch(showError));
   }
 
   /** Always asks for confirmation, because a whole folder is hard to pick out of the trash again. */
@@ -178,22 +208,29 @@ export class Actions {
   /** `held`: the scheduled ones among messages that go to the trash. Their sending is cancelled and undone with it. */
   #saveWithUndo(patches: Patches, text: string, held: readonly Scheduled[] = []): boolean {
     if (patches.size === 0 || isRefusedOffline()) return false;
-    const others = [...patches].filter(([id]) => !held.some(({ emailId }) => emailId === id));
+    const others = new Map([...patches].filter(([id]) => !held.some(({ emailId }) => emailId === id)));
     const cancelled = held.map(async (each) => (await cancelScheduled(each, 'trash')) && each);
-    const undo = (): void => {
-      save(this.#cache, new Map(others.map(([id, patch]) => [id, invertPatch(patch)]))).catch(showError);
+    offerUndo(text, save(this.#cache, others), () => {
+      save(this.#cache, inverted(others)).catch(showError);
       for (const each of cancelled) each.then((found) => (found ? scheduleAgain(found) : undefined)).catch(showError);
-    };
-    // Only the latest action can be undone: an earlier one's inverse may no longer fit the emails.
-    closeLastToast?.();
-    const saved = save(this.#cache, new Map(others)).catch((error: unknown) => {
-      close();
-      showError(error);
     });
-    const close = showToast({ text, undo, after: saved });
-    closeLastToast = close;
     return true;
   }
+}
+
+function offerUndo(text: string, saved: Promise<void>, undo: () => void): void {
+  // Only the latest action can be undone: an earlier one's inverse may no longer fit the emails.
+  closeLastToast?.();
+  const after = saved.catch((error: unknown) => {
+    close();
+    showError(error);
+  });
+  const close = showToast({ text, undo, after });
+  closeLastToast = close;
+}
+
+function inverted(patches: Patches): Patches {
+  return new Map([...patches].map(([id, patch]) => [id, invertPatch(patch)]));
 }
 
 /** A change is shown before it is saved, which would be untrue without a network. */
@@ -202,11 +239,15 @@ function isRefusedOffline(): boolean {
   return isOffline.value;
 }
 
-async function save(cache: MailCache, patches: Patches, destroyIds: ReadonlySet<string> = new Set()): Promise<void> {
+function save(cache: MailCache, patches: Patches, destroyIds: ReadonlySet<string> = new Set()): Promise<void> {
+  return showWhileSaving(cache, patches, () => send(cache, patches, destroyIds));
+}
+
+async function showWhileSaving(cache: MailCache, patches: Patches, work: () => Promise<void>): Promise<void> {
   const removeOverlay = cache.overlay(patches);
   const warn = (event: Event): void => event.preventDefault();
   const timer = setTimeout(() => addEventListener('beforeunload', warn), limits.unsavedWarningMs);
-  const saved = Promise.resolve(lastSaves.get(cache)).then(() => send(cache, patches, destroyIds));
+  const saved = Promise.resolve(lastSaves.get(cache)).then(work);
   lastSaves.set(cache, Promise.allSettled([saved]));
   try {
     await saved;

@@ -110,6 +110,12 @@ export class MailCache extends Observable {
     return thread.isStale && thread.shown.emails.length === 0 ? undefined : thread.shown.emails;
   }
 
+  /** The loaded emails of a folder. */
+  emailsIn(folderId: string): EmailSummary[] {
+    const emails = this.#threads.keys().flatMap((id) => this.thread(id) ?? []);
+    return emails.filter(({ mailboxIds }) => mailboxIds[folderId]).toArray();
+  }
+
   /** Without the overlays, which the server has not confirmed. */
   keptThreads(threadIds: readonly string[]): KeptThread[] {
     return threadIds.flatMap((id) => {

@@ -60,7 +60,7 @@ export function folderCommands(cache: MailCache, node: FolderNode): (Command | f
     label,
     onClick: () => void work().catch(showError),
   });
-  const markRead = async () => actions.run('read', await actions.collect({ inMailbox: id, notKeyword: '$seen' }));
+  const markRead = () => actions.markAllRead(id);
   const rename = () => renameFolder(cache, mailbox);
   const isOwn = cache.accountId === ownAccountId();
   const empty = () => actions.empty(mailbox);
