@@ -5,7 +5,7 @@ import { SAMPLE_STEP } from '../base/testing/sample.ts';
 import { DAY_MS, HOUR_MS } from '../base/units.ts';
 import { printCalendar } from './calendar-object.ts';
 import { at, event, exchangeZone, objectOf, shown } from './testing/sample-objects.ts';
-import { instantOf, resolveZone, toInstant, UTC, vtimezoneOf, zoneNamed } from './zones.ts';
+import { ianaNameOf, instantOf, resolveZone, toInstant, UTC, vtimezoneOf, zoneNamed } from './zones.ts';
 
 function summerNoon(tzid: string, ...zones: string[]): string {
   const { master } = objectOf(...zones, event(`DTSTART;TZID="${tzid}":20270701T120000`));
@@ -18,6 +18,11 @@ test('zones: names of IANA, Windows and Mozilla without VTIMEZONE: resolved', ()
   assert.equal(summerNoon('/freeassociation.sourceforge.net/America/Argentina/Salta'), '15:00');
   assert.equal(summerNoon('Mountain Standard Time (Mexico)'), '19:00');
   assert.equal(summerNoon('Nowhere'), '12:00');
+});
+
+test("zones: the zone library's own aliases: are no IANA names", () => {
+  for (const name of ['IST', 'IDT', 'NPT', 'UTC+1', 'UTC-10', 'GMT+0530']) assert.equal(ianaNameOf(name), undefined);
+  assert.equal(ianaNameOf('GMT+0'), 'GMT+0');
 });
 
 test('zones: a VTIMEZONE: decides for unknown names and abbreviations, but not for a known name', () => {

@@ -35,7 +35,9 @@ for (const { windowsName, territory, iana } of WINDOWS_TO_IANA_MAP)
 ianaNames.set('mountain standard time (mexico)', 'America/Mazatlan').set('central asia standard time', 'Asia/Bishkek');
 /** The main IANA zone of each Windows zone. */
 export const WINDOWS_ZONES: readonly string[] = [...new Set(ianaNames.values())];
-for (const name of tzlib_get_timezones() as string[]) ianaNames.set(name.toLowerCase(), name);
+/** The zone library's own aliases, which IANA lacks. IST can mean India, Ireland or Israel. */
+const ALIAS = /^(UTC[+-]|GMT\+05|(IST|IDT|NPT)$)/;
+for (const name of tzlib_get_timezones() as string[]) if (!ALIAS.test(name)) ianaNames.set(name.toLowerCase(), name);
 
 /** For IANA and Windows names, and for paths such as /mozilla.org/20050126_1/Europe/Oslo. */
 export function ianaNameOf(tzid: string): string | undefined {
