@@ -2,11 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
+import { DAY_MS } from '../../src/base/units.ts';
 import type { Channel } from '../../src/base/wire/network.ts';
 import { UNVERIFIED_EPOCH_SKIP } from '../../src/cluster/limits.ts';
 import { formatRange } from '../../src/cluster/register/format-level.ts';
 import { logBounds } from '../../src/replication/maintenance/log-retention.ts';
 import { emptyHello } from '../../src/replication/testing/empty-hello.ts';
+import { allCheckers } from '../../src/sim/checkers/all.ts';
 import { snapshotMachine, snapshotMajority } from '../../src/sim/faults/rollback-faults.ts';
 import type { SimulatedHost } from '../../src/sim/host/simulated-host.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
@@ -230,6 +232,36 @@ test('case 25: the abandoned history had skipped ahead too: its UIDs are reused 
     await hasMessages(stage, 6);
     assert.deepEqual(forksOf(stage), [[passive.name, 'copy']]);
     assert((await stage.look()).uidValidity > before.uidValidity);
+  }));
+
+test('case 25: the reverted node has an old clock, and dies before the other returns: its decisions are lost, but no mail', () =>
+  scenario(async (stage) => {
+    const { active, passive, cluster } = stage;
+    const before = await revertMajority(stage, [active], async () => {
+      await stage.sleep(CHECKPOINT_MS * 3);
+      for (const host of [active, passive]) host.losePower();
+      active.start();
+      await stage.deliver(2);
+      passive.start();
+      await stage.inSync([active, passive], TAKEOVER_MS);
+    });
+    active.clock.jumpWall(-DAY_MS);
+    active.start();
+    await stage.deliver();
+    active.losePower();
+    // Only the share responds for the new branch, and the returning vote has the higher ballot (V3).
+    cluster.registerWentBack(() => allCheckers(cluster), true);
+    cluster.revertedCopies.add(passive.name);
+    passive.start();
+    await stage.servesOn(passive, 2 * TAKEOVER_MS);
+    assert.deepEqual(
+      await uidsOf(stage),
+      before.messages.map(({ uid }) => uid),
+    );
+    await stage.deliver();
+    active.start();
+    await hasMessages(stage, 7);
+    assert.deepEqual(forksOf(stage), [[active.name, 'copy']]);
   }));
 
 test('case 25: an epoch is granted twice, and the other copy knows of no commit in it: it is still a fork', () =>

@@ -4,11 +4,13 @@
  */
 import type { Random } from '../../base/random.ts';
 import { UNVERIFIED_EPOCH_SKIP } from '../../cluster/limits.ts';
+import { parseRegisterValue } from '../../cluster/register/register-value.ts';
 import { allCheckers } from '../checkers/all.ts';
 import type { SimulatedHost } from '../host/simulated-host.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
 import { anyHost, type Fault, isSparable, nothing, oneOf } from './fault.ts';
 import { snapshotVote } from './vote-faults.ts';
+import { storedVote } from './vote-rollbacks.ts';
 
 /** Returns the function that reverts the machine's copy and vote, and leaves the machine off. */
 export function snapshotMachine(cluster: SimulatedCluster, host: SimulatedHost): () => void {
@@ -66,11 +68,16 @@ export const rollbackFaults = {
       if (random.below(3) === 0 && isHeld) keepOff(cluster, others, random);
     };
   },
+  /**
+   * Only the wall clock puts the new branch's ballots above those of an abandoned one (V2). Otherwise the new branch
+   * depends on both reverted votes (V3), and other faults may silence one of them.
+   */
   'majority rolled back': (cluster, random) => {
     const host = oneOf(random, cluster.hosts);
-    const revert = snapshotMajority(cluster, [host]);
+    const [revert, branch] = [snapshotMajority(cluster, [host]), newestBranch(cluster)];
     return () => {
       if (!isSparable(cluster, host) || !mayRevertMajority(cluster)) return;
+      if (host.clock.errorMs < 0 && newestBranch(cluster) > branch) return;
       revert();
       host.start();
       keepOff(cluster, othersThan(cluster, host), random);
@@ -89,6 +96,12 @@ export const rollbackFaults = {
 
 function mayRevertMajority({ etcd, hasMovingVotes, archive }: SimulatedCluster): boolean {
   return etcd === undefined && !hasMovingVotes && archive?.isAtRest !== false;
+}
+
+function newestBranch(cluster: SimulatedCluster): number {
+  const readable = cluster.votes.filter((name) => cluster.isReadable(name));
+  const values = readable.flatMap((name) => storedVote(cluster, name)?.accepted?.value ?? []);
+  return Math.max(0, ...values.map((value) => parseRegisterValue(value).branches?.at(-1)?.id ?? 0));
 }
 
 function othersThan({ hosts }: SimulatedCluster, host: SimulatedHost): readonly SimulatedHost[] {
