@@ -66,6 +66,7 @@ test('Mailbox/markRead and markUnread: a missing right, an unlisted mailbox or t
     await jo.store.settings.setRights(folder.id, { ...kim.user, rights });
     assert.deepEqual(await errors(), ['forbidden', 'forbidden'], rights);
   }
+  assert.equal((await jo.call('Mailbox/markRead', { id, afterUid: Number.MAX_SAFE_INTEGER })).uids, null);
   for (const uids of ['1:*', '', `1:${jmapLimits.markedMessages + 1}`])
     assert.equal((await jo.call('Mailbox/markUnread', { id, uids })).type, 'invalidArguments', uids);
   assert.deepEqual(stored(), [0, FLAG_SEEN]);

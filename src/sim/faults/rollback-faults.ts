@@ -69,8 +69,8 @@ export const rollbackFaults = {
     };
   },
   /**
-   * Only the wall clock puts the new branch's ballots above those of an abandoned one (V2). Otherwise the new branch
-   * depends on both reverted votes (V3), and other faults may silence one of them.
+   * It does nothing if a branch has begun since the snapshot and the host's clock is behind. The new ballots could then
+   * stay below the abandoned ones (V2), and the new decisions would be lost if another fault silenced a reverted vote.
    */
   'majority rolled back': (cluster, random) => {
     const host = oneOf(random, cluster.hosts);
