@@ -15,7 +15,7 @@ import { runHoldfast } from '../support/program.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
-import { withWebmail } from '../support/webmail/walk.ts';
+import { logOutWith, withWebmail } from '../support/webmail/walk.ts';
 import { sendThroughFailover } from '../support/webmail/writing.ts';
 
 const [ANNA, BO, CARA] = ['user1@example.test', 'user2@example.test', 'user3@example.test'];
@@ -47,6 +47,7 @@ after(async () => {
 const story = (name: string, tell: () => Promise<void>) =>
   void test(`self-service: in Chromium: ${name}`, { skip }, () => withPageText(page, tell));
 const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
+const logOut = () => logOutWith(page.getByRole('button', { name: 'Log out', exact: true }));
 const field = (label: string) => page.getByLabel(label, { exact: true });
 const textOf = async (selector: string) => (await page.locator(selector).textContent()) ?? '';
 const sees = (text: string | RegExp) => page.getByText(text).filter({ visible: true }).first().waitFor();
@@ -224,7 +225,7 @@ story('a reset suspends a passkey until it is confirmed, and typing survives the
   await look('These have no effect until you confirm them');
   await press('Confirm selected');
   await sees('What you have confirmed works again');
-  await press('Log out');
+  await logOut();
   await press('Log in with a passkey');
   await field('Email address').waitFor({ state: 'detached' });
   await page.goto(`https://localhost:${demo.description.ports.selfService}/#overview`);
@@ -270,7 +271,7 @@ async function restoreDeletedMail(): Promise<void> {
   await untilMailIn(ANNA, '<i>Bills', /Your invoice/, NEW_PASSWORD);
   await open('Recent logins');
   await sees('some logins may be missing');
-  await press('Log out');
+  await logOut();
   await field('Email address').waitFor();
 }
 

@@ -8,7 +8,16 @@ import { waitForEqual } from '../../support/wait.ts';
 import { type Gateway, startGateway, temporaryFolder } from '../../support/webmail/gateway.ts';
 import { fillWeek, ZONE } from '../../support/webmail/sample-events.ts';
 import { fillMailbox } from '../../support/webmail/sample-mail.ts';
-import { checkView, fillInLogin, inContext, PHONE, USER, type Walk, withWebmail } from '../../support/webmail/walk.ts';
+import {
+  checkView,
+  fillInLogin,
+  inContext,
+  logOutWith,
+  PHONE,
+  USER,
+  type Walk,
+  withWebmail,
+} from '../../support/webmail/walk.ts';
 import { composerOf, press, pressBelowConversation, startMessage, untilStored } from '../../support/webmail/writing.ts';
 
 const COLLEAGUE = 'user2@example.test';
@@ -213,9 +222,7 @@ async function stayLoggedIn(page: Page): Promise<void> {
     );
   assert.deepEqual(await daysLeft(), [0, 0]);
   await press(page, 'Account');
-  await page.getByRole('menuitem', { name: 'Log out' }).click();
-  await page.waitForURL(({ hash }) => hash === '');
-  await page.reload();
+  await logOutWith(page.getByRole('menuitem', { name: 'Log out' }));
   await page.getByLabel('Stay logged in').check();
   await checkView(page, 'stay-logged-in');
   await fillInLogin(page);

@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { TOTP } from 'otpauth';
 import type { Page } from 'playwright-core';
 import { startIdentityProvider } from '../../../src/web/server/self-service/testing/identity-provider.ts';
-import { checkView, logIn, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
+import { checkView, logIn, logOutWith, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
 
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
+const logOut = (page: Page) => logOutWith(page.getByRole('button', { name: 'Log out', exact: true }));
 
 /** Returns a recovery code. */
 async function enrol(page: Page, view: string): Promise<string> {
@@ -28,7 +29,7 @@ const secondFactor: Walk = async (page, demo) => {
   await tab.goto(webmailUrl(demo, '#logins'));
   await tab.getByText('This browser').waitFor();
   await checkView(tab, 'sessions');
-  await press(tab, 'Log out');
+  await logOut(tab);
   await tab.getByLabel('Email address').waitFor();
   await tab.close();
 
@@ -93,7 +94,7 @@ const recentLogin: Walk = async (page, demo, t) => {
   await signOnAndSetUp();
   await page.getByText('it needs a recent login').waitFor();
   await checkView(page, 'recent-login');
-  await press(page, 'Log out');
+  await logOut(page);
   user.loginAgeSeconds = 0;
   await signOnAndSetUp();
   await press(page, 'I have saved them');

@@ -62,6 +62,14 @@ export async function fillInLogin(page: Page, user = USER): Promise<void> {
   await page.locator('main.login').waitFor({ state: 'detached' });
 }
 
+/**
+ * Clicks the control that logs out, and waits for the new page. The old page shows the login form until the server has
+ * answered, and its replacement would abort whatever a test had started there.
+ */
+export async function logOutWith(control: Locator): Promise<void> {
+  await Promise.all([control.page().waitForEvent('load'), control.click()]);
+}
+
 /** Runs `steps` on a German user's phone, in a session of its own. */
 export function inGerman(beside: Page, demo: Demo, fragment: string, steps: (page: Page) => Promise<void>) {
   const logInAndRun = async (page: Page): Promise<void> => {
