@@ -1,4 +1,5 @@
 /** How each way into or out of a mailbox is shown, and which command ends it. */
+import { shellWord } from '../../base/text/shell-word.ts';
 import type { AccessEntry, AccessType } from '../../copy-api/accounts/review-methods.ts';
 import type { Column, Row } from '../command.ts';
 import { isoTime } from '../objects.ts';
@@ -112,15 +113,15 @@ export function endingOf(
   user: string,
 ): string | null {
   const words = {
-    mailbox: shellWord(mailbox),
-    user: shellWord(user),
-    name: shellWord(name),
+    mailbox: pastedWord(mailbox),
+    user: pastedWord(user),
+    name: pastedWord(name),
     guid,
-    rule: shellWord(transportRule),
+    rule: pastedWord(transportRule),
   };
-  if (throughGroup !== undefined) return endings.MemberOf({ ...words, mailbox: shellWord(throughGroup) });
+  if (throughGroup !== undefined) return endings.MemberOf({ ...words, mailbox: pastedWord(throughGroup) });
   if (includedScript === undefined) return endings[type](words);
-  return `Remove-SieveScript ${shellWord(includedScript)} -Mailbox ${words.mailbox}`;
+  return `Remove-SieveScript ${pastedWord(includedScript)} -Mailbox ${words.mailbox}`;
 }
 
 export function inListingOrder(entries: readonly AccessEntry[]): readonly AccessEntry[] {
@@ -133,6 +134,6 @@ export function printable(text: string): string {
 }
 
 /** Administrators paste these commands into a shell. */
-function shellWord(text: string): string {
-  return /^[\w@.+-]+$/.test(text) ? text : `'${printable(text).replaceAll("'", "'\\''")}'`;
+function pastedWord(text: string): string {
+  return shellWord(printable(text));
 }

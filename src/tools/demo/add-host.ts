@@ -10,6 +10,7 @@ import { type ClusterMarker, writeMarker } from '../../platform/config/cluster-m
 import type { HostConfig } from '../../platform/config/config.ts';
 import { loadConfig } from '../../platform/config/config.ts';
 import { hostEntry } from '../../platform/config/config-lookups.ts';
+import { dataOption } from '../../platform/config/default-data-folder.ts';
 import { PROGRAM_NAME } from '../../platform/config/program-name.ts';
 import { makeNodeFolder, type NewNode } from '../../service/formation/make-node.ts';
 import { formedDemo } from './host-commands.ts';
@@ -24,7 +25,6 @@ import {
   SERVER_NAME,
   STORAGE_GROUP,
 } from './specification.ts';
-import { dataOption } from './summary.ts';
 
 export async function addHost(words: readonly string[]): Promise<void> {
   const { folder, host } = parseHostOptions('add', words);

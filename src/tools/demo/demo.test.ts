@@ -20,7 +20,7 @@ import { ProgressBar } from './progress-bar.ts';
 import { waitUntilReady } from './readiness.ts';
 import { forEachConcurrently, retryWithin } from './retries.ts';
 import { demoSpecification, MAX_NODES } from './specification.ts';
-import { shellWord, summaryText } from './summary.ts';
+import { summaryText } from './summary.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-demo-'));
 after(() => rmSync(root, { recursive: true }));
@@ -301,7 +301,6 @@ test('demo summary: what listens, how to log in, three commands that can be past
   }
   assert.equal(text.match(/bin\/holdfast /g)?.length, 3);
   assert.match(text, /-TargetMachine mbx01-node2 .* --data '\/x y'/);
-  assert.equal(shellWord("it's"), "'it'\\''s'");
 });
 
 test('demo progress: on a terminal one line that is drawn again, elsewhere a line for every tenth', () => {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Row } from '../../admin/command.ts';
 import { present } from '../../base/assert.ts';
+import { shellWord } from '../../base/text/shell-word.ts';
 import { placeOf } from '../../cluster/copy-name.ts';
 import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import type { AdminClient } from '../shell/admin-client.ts';
@@ -19,13 +20,9 @@ const PROGRAM = fileURLToPath(new URL('../../main.ts', import.meta.url));
 export async function setFence(client: AdminClient, folder: string): Promise<void> {
   const { Identity, SharedStoragePath: path = null } = await firstGroup(client);
   if (path === null) return;
-  const words = [process.execPath, PROGRAM, 'demo', 'kill-host', '--data', folder].map(quotedForShell);
+  const words = [process.execPath, PROGRAM, 'demo', 'kill-host', '--data', folder].map(shellWord);
   const FenceCommand = `${words.join(' ')} "$HOLDFAST_FENCE_HOST"`;
   await client.run({ command: 'Set-StorageGroup', parameters: { Identity, FenceCommand, Force: true } });
-}
-
-function quotedForShell(word: string): string {
-  return `'${word.replaceAll("'", "'\\''")}'`;
 }
 
 /** Creates a second copy on the same host, in a folder that represents another disk, unless one exists. */

@@ -7,13 +7,13 @@ import { Problem } from '../../base/problem.ts';
 import { ETCD_NAME } from '../../cluster/votes/acceptor-places.ts';
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { readMarker } from '../../platform/config/cluster-marker.ts';
+import { dataOption } from '../../platform/config/default-data-folder.ts';
 import { PROGRAM_NAME } from '../../platform/config/program-name.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { etcdAnswers, spawnEtcd } from './demo-etcd.ts';
 import { readProcessGroup } from './demo-file.ts';
 import { demoLimits } from './limits.ts';
 import { exitReason, runningGroup, signalHost, spawnHost } from './processes.ts';
-import { dataOption } from './summary.ts';
 
 export interface RunningHost {
   readonly name: string;

@@ -1,9 +1,10 @@
 /** What the demo prints when it is up: what listens where, how to log in, what to try next. */
 import { resolve } from 'node:path';
+import { shellWord } from '../../base/text/shell-word.ts';
 import { isOn } from '../../cluster/copy-name.ts';
 import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import type { ClientPorts } from '../../platform/config/config.ts';
-import { DEFAULT_DATA_FOLDER } from '../../platform/config/default-data-folder.ts';
+import { dataOption } from '../../platform/config/default-data-folder.ts';
 import { PROGRAM_NAME } from '../../platform/config/program-name.ts';
 import { PASSWORD, SERVER_NAME, STORAGE_GROUP } from './specification.ts';
 
@@ -173,12 +174,4 @@ function changeRows({ activeHost, passiveCopy, isStandby }: Summary, data: strin
   }
   const command = `Move-ClusteredMailboxServer ${SERVER_NAME} -TargetMachine ${passiveCopy} -MoveComment try`;
   return [['', 'move the server', `${PROGRAM_NAME} ${command}${data}`]];
-}
-
-export function dataOption(folder: string): string {
-  return folder === resolve(DEFAULT_DATA_FOLDER) ? '' : ` --data ${shellWord(folder)}`;
-}
-
-export function shellWord(text: string): string {
-  return /^[A-Za-z0-9_./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

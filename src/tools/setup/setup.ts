@@ -14,7 +14,7 @@ import { timeoutScale } from '../../cluster/timing.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { loadConfig } from '../../platform/config/config.ts';
-import { SERVICE_DATA_FOLDER } from '../../platform/config/default-data-folder.ts';
+import { dataOption, nearestDataFolder } from '../../platform/config/default-data-folder.ts';
 import { readTakeoverNote, writeTakeoverNote } from '../../platform/config/takeover-note.ts';
 import { portsOf } from '../../platform/network/channels/endpoints.ts';
 import { addressError } from '../../platform/network/floating-addresses/address-checks.ts';
@@ -23,7 +23,6 @@ import { configurationsOf } from '../../service/formation/cluster-specification.
 import { networkFindings } from '../../service/formation/form-cluster.ts';
 import { ADVISED_PASSWORD_LENGTH, passwordLength } from '../../settings/account-policy.ts';
 import { consolePortOf, furtherWebPorts, withOpenPorts } from '../../settings/switched-protocols.ts';
-import { dataOption } from '../demo/summary.ts';
 import { explainSystemError } from '../shell/error-line.ts';
 import { readSecrets } from '../shell/secret-input.ts';
 import { parseArguments, usageError, type Values } from './arguments.ts';
@@ -211,7 +210,7 @@ function localPartOf(address: string): string {
 
 async function nextSteps(cluster: OwnCluster, dataFolder: string): Promise<readonly string[]> {
   const { hosts, witness, acceptedDomains } = loadConfig(dataFolder);
-  const data = dataFolder === SERVICE_DATA_FOLDER ? '' : dataOption(dataFolder);
+  const data = dataOption(dataFolder, nearestDataFolder());
   const dns = `Publish the DNS records that this prints: holdfast Get-DnsRecord ${acceptedDomains[0]}${data}`;
   if (hosts.filter(({ roles }) => roles.includes('mailbox')).length > 1) return [dns];
   const line = async (kind: string): Promise<string> =>
