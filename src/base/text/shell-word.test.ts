@@ -7,4 +7,5 @@ test('shell word: any text: reaches a program as one unchanged argument', () => 
   const texts = ['', 'a@b.test', '/x y', "it's", '"$HOME"', '`id`', 'a\nb', 'a;b', '*', '~', '#', '\\', 'ü'];
   const printed = execFileSync('sh', ['-c', `printf '%s\\0' ${texts.map(shellWord).join(' ')}`], { encoding: 'utf8' });
   assert.deepEqual(printed.split('\0').slice(0, -1), texts);
+  assert.equal(shellWord("it's"), "'it'\\''s'");
 });

@@ -4,7 +4,7 @@ import type { Page, Request } from 'playwright-core';
 import type { Demo } from '../../support/demo.ts';
 import { waitFor } from '../../support/wait.ts';
 import { fillMailbox, PICTURE } from '../../support/webmail/sample-mail.ts';
-import { checkView, logIn, logOutWith, openFolder, USER, type Walk } from '../../support/webmail/walk.ts';
+import { checkView, logIn, logOutWith, openFolder, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
 import {
   chooseFile,
   composerOf,
@@ -210,5 +210,6 @@ async function surviveFailures(page: Page, demo: Demo): Promise<void> {
   await press(page, 'Account');
   await page.getByRole('menuitem', { name: 'Log out' }).click();
   await logOutWith(page.getByRole('button', { name: 'Log out anyway' }));
+  assert.equal(page.url(), webmailUrl(demo));
   assert.doesNotMatch(await storageOf(page), /Holidays/);
 }
