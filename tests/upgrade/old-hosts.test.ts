@@ -14,6 +14,8 @@ import { waitFor } from '../support/wait.ts';
 const RELEASE = 'dbcddf6e';
 const WITNESS = 'witness1';
 const [NODE1, NODE2] = NODES;
+/** A node that serves without the other one skips UIDs (C19). The last release does not log when it does so. */
+const MAY_SKIP_UIDS = true;
 
 /** All files of a host but its vote, its log and its locks. */
 function filesOf(demo: Demo, host: string) {
@@ -48,7 +50,7 @@ test(
       /hub1 runs an earlier version.*mbx01-node1 runs an earlier version.*witness1 runs an earlier/,
     );
     await demo.waitForActive();
-    await assertClientsSeeTheSame(demo, RELEASE);
+    await assertClientsSeeTheSame(demo, RELEASE, MAY_SKIP_UIDS);
     await demo.stopHost(NODE2);
     assert.deepEqual(filesOf(demo, NODE2), before);
     await demo.startHost(NODE2, old);
@@ -74,6 +76,6 @@ test(
     await demo.keepAlertsOut();
     await install(HUB, HOLDFAST);
     await assertUpgraded(demo);
-    await assertClientsSeeTheSame(demo, RELEASE);
+    await assertClientsSeeTheSame(demo, RELEASE, MAY_SKIP_UIDS);
   },
 );
