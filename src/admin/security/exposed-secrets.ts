@@ -1,5 +1,6 @@
 /** Lists the secrets that a node's disk reveals and that the cluster cannot replace by itself, each with its remedy. */
 
+import { shellWord } from '../../base/text/shell-word.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import { administratorsOf } from '../../cluster/register/configuration/administrators.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -34,7 +35,7 @@ export async function exposedSecrets(context: AdminContext): Promise<readonly Ex
     ...settingSecrets(document),
     ...alertFileSecrets(conditions),
     ...administrators.map((name) =>
-      entry(`Password hash of ${name}`, `Set-ExchangeAdministrator ${quoted(name)} -Password`),
+      entry(`Password hash of ${name}`, `Set-ExchangeAdministrator ${shellWord(name)} -Password`),
     ),
     entry("Users' password hashes and one-time code secrets", 'Set-Mailbox USER -Password; Reset-SecondFactor USER'),
   ];
@@ -100,7 +101,7 @@ async function organisationSecrets(context: AdminContext): Promise<readonly Expo
     .map(({ name, oauth }) =>
       entry(
         `Smarthost login of ${name}`,
-        `Set-SendConnector ${quoted(name)} ${oauth ? '-OAuthClientSecret' : '-Password'}`,
+        `Set-SendConnector ${shellWord(name)} ${oauth ? '-OAuthClientSecret' : '-Password'}`,
       ),
     );
   const { user, password } = directory?.settings ?? {};
@@ -127,8 +128,4 @@ function alertFileSecrets(conditions: readonly HostCondition[]): readonly Expose
     doors.some(({ alertFile }) => alertFile?.webhook ?? alertFile?.command),
   );
   return hosts.map(({ host }) => entry(`Webhook or command for alerts on ${host}`, 'Edit alerts in its holdfast.yaml'));
-}
-
-function quoted(name: string): string {
-  return /^[\w.@-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`;
 }

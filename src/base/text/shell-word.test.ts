@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { shellWord } from './shell-word.ts';
 
 test('shell word: any text: reaches a program as one unchanged argument', () => {
-  const texts = ['', 'a@b.test', '/x y', "it's", '"$HOME"', '`id`', 'a\nb', 'a;b', '*', '~', '#', '\\', 'ü'];
+  const texts = ['', 'a=%b,c:@d.e', '/x y', "it's", '"$HOME"', '`id`', 'a\nb', 'a;b', '*', '~', '#', '\\', 'ü'];
   const printed = execFileSync('sh', ['-c', `printf '%s\\0' ${texts.map(shellWord).join(' ')}`], { encoding: 'utf8' });
   assert.deepEqual(printed.split('\0').slice(0, -1), texts);
-  assert.equal(shellWord("it's"), "'it'\\''s'");
+  assert.deepEqual(["it's", '=ls', 'dc=a,dc=b'].map(shellWord), ["'it'\\''s'", "'=ls'", 'dc=a,dc=b']);
 });

@@ -1,4 +1,5 @@
 /** Quotes a text as one word of a POSIX shell's command line, unless that is needless. */
 export function shellWord(text: string): string {
-  return /^[\w@./+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+  // zsh replaces a word that begins with an equals sign by the path of a program.
+  return /^(?!=)[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -1,4 +1,5 @@
 /** A command as it is typed in a shell, for people to copy. */
+import { shellWord } from '../../base/text/shell-word.ts';
 
 export type Given = Readonly<Record<string, unknown>>;
 
@@ -15,11 +16,7 @@ export function commandLine(command: string, given: Given, properties: Propertie
     if (/password|secret/i.test(name) || (name === 'Webhook' && value !== 'none')) return [`-${name}`, '…'];
     const text = Array.isArray(value) ? value.join(',') : String(value);
     // A value that begins with a hyphen would be read as a parameter name.
-    return text.startsWith('-') || text === '' ? [quoted(`-${name}:${text}`)] : [`-${name}`, quoted(text)];
+    return text.startsWith('-') || text === '' ? [shellWord(`-${name}:${text}`)] : [`-${name}`, shellWord(text)];
   });
   return ['holdfast', command, ...words].join(' ');
-}
-
-function quoted(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
