@@ -12,7 +12,7 @@ import { projectRoot } from './source-tree.ts';
 import { wrapMarkdown } from './wrap.ts';
 
 export const referencePath = 'docs/reference/commands.md';
-export const upgradePath = 'docs/operations/upgrade.md';
+export const versionsPath = 'docs/reference/versions.md';
 
 /** A heading's anchor on GitHub, for names of letters and hyphens. */
 const anchorOf = (name: string): string => `#${name.toLowerCase()}`;
@@ -105,11 +105,11 @@ function levelRows(): string[] {
 }
 
 /** The committed page, with the rows after the first of its table of levels regenerated. */
-export function upgradePage(): string {
-  return read(upgradePath).replace(/(?<=^\| level \| written .*\n.*\n.*\n)(\|.*\n)*/m, () => levelRows().join(''));
+export function versionsPage(): string {
+  return read(versionsPath).replace(/(?<=^\| level \| written .*\n.*\n.*\n)(\|.*\n)*/m, () => levelRows().join(''));
 }
 
 if (import.meta.main) {
   writeFileSync(join(projectRoot, referencePath), referencePage());
-  writeFileSync(join(projectRoot, upgradePath), upgradePage());
+  writeFileSync(join(projectRoot, versionsPath), versionsPage());
 }

@@ -19,7 +19,7 @@ export const HIGHEST_LEVEL = 10;
 /**
  * The stored and wire formats that the last release lacks, for the `level` tags of records, settings and methods.
  *
- * `npm run reference` turns the comment of each into a row of docs/operations/upgrade.md. It has the form "What is
+ * `npm run reference` turns the comment of each into a row of docs/reference/versions.md. It has the form "What is
  * written. Below: the behaviour below that level.", in Markdown with links from the repository's root.
  */
 export const neededLevel = {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { referencePage, referencePath, upgradePage, upgradePath } from '../../scripts/reference.ts';
+import { referencePage, referencePath, versionsPage, versionsPath } from '../../scripts/reference.ts';
 import { readTexts } from '../../scripts/source-tree.ts';
 import { registry } from '../../src/admin/registry.ts';
 import { neededLevel } from '../../src/base/format-levels.ts';
@@ -19,7 +19,7 @@ test('reference: the page: has a section for every command', () => {
 });
 
 test('reference: the table of format levels: has the current row of every feature', () => {
-  const [page] = readTexts(upgradePath);
-  assert.equal(page?.text, upgradePage(), 'npm run reference rewrites it');
-  assert.equal(upgradePage().match(/^\| \d+ \| /gm)?.length, 1 + Object.keys(neededLevel).length);
+  const [page] = readTexts(versionsPath);
+  assert.equal(page?.text, versionsPage(), 'npm run reference rewrites it');
+  assert.equal(versionsPage().match(/^\| \d+ \| /gm)?.length, 1 + Object.keys(neededLevel).length);
 });
