@@ -54,7 +54,7 @@ const failedWithoutReplacements = [...failedWithoutSpreading, ...failedWithSprea
 /** Seeds that may draw a world in which nodes are replaced. Those above never do, so a new seed belongs here. */
 const failedWithReplacements: readonly number[] = [
   41_001_120, 46_000_585, 46_000_799, 47_002_437, 48_000_757, 49_000_436, 49_000_865, 49_001_421, 49_003_256,
-  49_003_403, 49_005_462, 49_005_773, 49_005_977, 49_008_635,
+  49_003_403, 49_005_462, 49_005_773, 49_005_977, 49_008_635, 49_010_353,
 ];
 
 export const everyFailedSeed: readonly number[] = [...failedWithoutReplacements, ...failedWithReplacements];

@@ -1,7 +1,9 @@
 /** K8: the credentials are replaced while a witness log counts. A checker reads the log with the holder's keys. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { credentialChecks } from '../../src/admin/monitoring/credential-checks.ts';
 import { CredentialCommand } from '../../src/sim/faults/credential-faults.ts';
+import { snapshotMajority } from '../../src/sim/faults/rollback-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { assertMessages, failing, healthy, logOf } from '../support/witness-stage.ts';
 
@@ -56,6 +58,31 @@ test('case 39: the active node dies at the switch: the other one takes over befo
     a.start();
     await stage.servesOn(a, 10_000);
     await assertMessages(stage, 5);
+  }, healthy);
+});
+
+test('case 39: a majority is reverted into a replacement: it is reported as unfinished, and can be repeated', async () => {
+  await scenario(async (stage) => {
+    const { cluster } = stage;
+    const { a, b } = await suspendPassive(stage);
+    const interrupted = new CredentialCommand(cluster);
+    await interrupted.run(() => interrupted.interrupt());
+    const revert = snapshotMajority(cluster, cluster.hosts);
+    await replace(stage);
+    revert();
+    for (const host of cluster.hosts) host.start();
+    await stage.servesOn(a, 10_000);
+    const failedChecks = () => credentialChecks(a.name, cluster.register.chosen() ?? assert.fail(), []);
+    assert.partialDeepStrictEqual(failedChecks(), [{ check: 'CredentialReplacement' }]);
+    assert.ok(cluster.keys.follow(a.name, cluster.register.chosen() ?? assert.fail()));
+    await stage.deliver(1);
+    await replace(stage);
+    await stage.deliver(1);
+    assert.deepEqual(failedChecks(), []);
+    a.loseCopyDisk();
+    await stage.resume(b);
+    await stage.servesOn(b, 10_000);
+    await assertMessages(stage, 4);
   }, healthy);
 });
 

@@ -32,10 +32,13 @@ export function snapshotMajority(cluster: SimulatedCluster, hosts: readonly Simu
   const epoch = cluster.group?.epoch ?? 0;
   // One skip covers a copy's whole absence (C16), so a start from this snapshot skips nothing.
   const hasSkipped = cluster.group?.unverified !== undefined;
+  const retiredKeys = cluster.keys.retired.length;
   return () => {
     const forgetsSkip = hasSkipped || (cluster.group?.epoch ?? 0) > epoch + UNVERIFIED_EPOCH_SKIP;
     for (const host of cluster.hosts) host.losePower();
     for (const revert of reverts) revert();
+    // The register forgets later replacements of the credentials, and the hosts seal with the key that it names (K8).
+    cluster.keys.retired = cluster.keys.retired.slice(0, retiredKeys);
     // Without a surviving copy only an archive can prove anything.
     if (hosts.length === cluster.hosts.length) cluster.isLossAccepted = true;
     cluster.registerWentBack(() => allCheckers(cluster), forgetsSkip);
