@@ -1,7 +1,18 @@
 /**
  * Compares the working tree with an earlier commit. The two builds take turns, and each turn runs the whole part on a
  * new cluster. Only one cluster runs at a time: a second would take CPU time for its content index, and would lower
- * the PSS of both by sharing Node's binary.
+ * the PSS of both by sharing Node's binary. The order is reversed in every other round. The commit is built once, and
+ * runs with the working tree's Node and packages.
+ *
+ * The usual arguments before --baseline COMMIT, and what they compare:
+ *
+ *   rest --only demo                   idle CPU time, wake-ups (context switches of all threads), syncs and PSS
+ *   delivery                           CPU time per message of 5 KB on 16 connections, after 10 s and 30 s of load
+ *   delivery --peer                    rates and CPU time. Each build alternates with Dovecot
+ *   imap --only 'bodies,'              fetching bodies, without filling the large inbox
+ *   failover --only 'first|floating'   the time until the first client, and all on the floating address, are served
+ *   site                               CPU time, memory and the failover of 1,500 users
+ *   disk                               the files of a stopped copy with the SpamAssassin corpus
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** The first sync of a large folder, and many waiting Pings, in one process with real time. It prints the figures. */
+/**
+ * The first sync of a large folder, and many waiting Pings, in one process with real time. It prints the figures.
+ * HOLDFAST_MESSAGES sets the size of the folder.
+ */
 import assert from 'node:assert/strict';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { test } from 'node:test';

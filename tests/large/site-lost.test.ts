@@ -1,7 +1,7 @@
 /**
  * Fires. Under load, among kills and moves, every machine's folder is deleted at a random moment. The cluster that is
  * restored from a real S3 server has all that was acknowledged ten seconds before, and burns in the next round.
- * HOLDFAST_FIRES: so many rounds.
+ * HOLDFAST_FIRES sets the number of rounds.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

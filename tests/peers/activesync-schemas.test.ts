@@ -1,6 +1,7 @@
 /**
  * Runs ActiveSync's unit tests, and checks every response that their devices get against Microsoft's schemas.
- * HOLDFAST_ACTIVESYNC_TESTS selects other files, as a pattern.
+ * HOLDFAST_ACTIVESYNC_SCHEMAS names the folder with the `.xsd` files of Microsoft's test suites, by default
+ * `../shared/samples/activesync`. HOLDFAST_ACTIVESYNC_TESTS selects other test files, as a pattern.
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';

@@ -1,6 +1,7 @@
 /**
  * TbSync, a real ActiveSync 14.0 client, exchanges events, series, tasks and contacts with a CalDAV and CardDAV client,
- * through a failover. It needs packages of two Debian releases, so HOLDFAST_TBSYNC names the folder that has them.
+ * through a failover. Newer Thunderbirds do not load TbSync, so HOLDFAST_TBSYNC names a folder with Debian 12's
+ * `thunderbird` 140 and Debian 13's `webext-tbsync` and `webext-eas4tbsync`, unpacked with `dpkg-deb -x`.
  */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
