@@ -40,6 +40,8 @@ export class Ledger {
   readonly #writes: Write[] = [];
   /** A restore or a copy has put them into several folders, so a label no longer names one item. */
   readonly #ambiguous = new Set<string>();
+  /** A loss has left them with \Deleted. Devices no longer have them, so a device's deletion succeeds without effect. */
+  readonly #hidden = new Set<string>();
   #time = 0;
 
   now(): number {
@@ -83,7 +85,8 @@ export class Ledger {
   }
 
   /** After a loss or restore, what the mailbox has is right by definition. Open writes may still take effect. */
-  startAgain(found: ReadonlyMap<string, readonly Fields[]>): void {
+  startAgain(found: ReadonlyMap<string, readonly Fields[]>, hidden: readonly string[]): void {
+    for (const label of hidden) this.#hidden.add(label);
     for (const label of new Set([...this.#writes.map((each) => each.label), ...found.keys()])) {
       const [values = { place: GONE }, second] = found.get(label) ?? [];
       if (second !== undefined) this.allowCopies(label);
@@ -99,6 +102,7 @@ export class Ledger {
       const [values = { place: GONE }, second] = found.get(label) ?? [];
       demand(second === undefined, 'duplicate', `${label} is in ${values['place']} and in ${second?.['place']}`);
       for (const [field, value] of Object.entries(values)) {
+        if (field === 'place' && this.#hidden.has(label)) continue;
         const allowed = writes.flatMap((each) => (each.ruledOut.has(field) ? [] : (each.values[field] ?? [])));
         const wentWithFolder = value === GONE && allowed.some((place) => isFolderLabel(place) && !found.has(place));
         const isAllowed = allowed.length === 0 || allowed.includes(value) || wentWithFolder;

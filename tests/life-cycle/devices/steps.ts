@@ -172,7 +172,12 @@ async function overlap(stage: Stage, random: Random, phone: Phone): Promise<void
 async function acceptLoss(stage: Stage): Promise<void> {
   await stage.world.deliverWaitingMail();
   stage.sent.clear();
-  stage.ledger.startAgain(byLabel(await stage.world.finish(readMailbox(stage))));
+  const listings = await stage.world.finish(readMailbox(stage));
+  const hidden = listings.flatMap(({ items }) => items).filter(({ isDeleted }) => isDeleted);
+  stage.ledger.startAgain(
+    byLabel(listings),
+    hidden.map(({ fields }) => labelOf(fields['title'])),
+  );
 }
 
 async function setBack(stage: Stage, records: number, isRestored: boolean): Promise<void> {
