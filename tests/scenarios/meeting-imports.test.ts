@@ -186,6 +186,24 @@ test('imported meetings: mail has come before the file: its cancellations and ch
   assert.match(await textOf(CY, 'renamed'), /ACCEPTED:mailto:cy.*SUMMARY:New/s);
 });
 
+test("imported meetings: a copy from the old server's mail is away during the import: follows the organiser on its return", async (t) => {
+  const { run, migrate, fromOldServer, remove, settle, textOf } = await start(t);
+  const absences = {
+    mailbox: [() => run('Remove-Mailbox', { Identity: CY }), 'Connect-Mailbox'],
+    copy: [() => remove(CY, 'copy', true), 'Restore-RecoverableItems'],
+  } as const;
+  for (const [uid, [leave, command]] of Object.entries(absences)) {
+    const version = (sequence: number, hour: string) =>
+      oldText(uid, ANNA, { [CY]: 'NEEDS-ACTION' }, `SEQUENCE:${sequence}`, ...at(`20270104T${hour}0000Z`));
+    await fromOldServer(ANNA, CY, 'REQUEST', version(0, '09'));
+    await leave();
+    await migrate(ANNA, version(1, '11'));
+    await run(command, { Identity: CY });
+    await settle();
+    assert.match(await textOf(CY, uid), /DTSTART:20270104T11/, uid);
+  }
+});
+
 test("imported meetings: a later export of the organiser's: moves the other copies, until she has sent anything herself", async (t) => {
   const { migrate, edit, remove, textOf, objectsOf, mailEvents } = await start(t);
   const version = (sequence: number, hour: string) =>

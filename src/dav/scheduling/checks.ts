@@ -6,7 +6,7 @@ import { relayMethods } from '../../copy-api/mailflow/meeting-methods.ts';
 import { guidIn } from '../../mail/transit/recipient-reference.ts';
 import type { ObjectEntry } from '../../store/collections/object-entry.ts';
 import type { CheckOf, MeetingCheck } from '../../store/meeting-checks/check-kinds.ts';
-import { localPartiesOf } from '../../store/meeting-checks/meeting-checks.ts';
+import { checksWithoutParties, localPartiesOf } from '../../store/meeting-checks/meeting-checks.ts';
 import { asOwner, type MailboxContext, type Served } from '../service/context.ts';
 import { calendarsOf } from './busy-time.ts';
 import { compareCopy } from './compared-copy.ts';
@@ -95,8 +95,8 @@ async function checksOfMailbox(context: MailboxContext, check: CheckOf<'mailbox'
   const { guid } = check;
   return (await futureEvents(context)).flatMap((entry): MeetingCheck[] => {
     const [{ uid, scheduling }, parties] = [entry, localPartiesOf(entry)];
-    if (parties.length === 0) return [];
-    const own: MeetingCheck = { ...check, kind: 'copy', uid };
+    const own = { ...check, kind: 'copy', uid } as const;
+    if (parties.length === 0) return checksWithoutParties(own, scheduling);
     if (scheduling?.['invited'] !== undefined) return [own];
     return [
       own,

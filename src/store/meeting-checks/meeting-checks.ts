@@ -13,7 +13,7 @@ import type { ChangePort } from '../change-port.ts';
 import type { Fact } from '../facts.ts';
 import type { Folder } from '../mail-types.ts';
 import type { PlanContext } from '../plan-context.ts';
-import type { MeetingCheck } from './check-kinds.ts';
+import type { CheckOf, MeetingCheck } from './check-kinds.ts';
 import { checkLimits as limits } from './limits.ts';
 
 /** Checks with one id are merged. */
@@ -62,7 +62,7 @@ export interface MeetingChange {
   readonly news?: 'nothing' | 'answers' | 'return' | undefined;
 }
 
-/** The checks for a change of a folder's objects. Only future meetings with a party in the cluster need any. */
+/** The checks for a change of a folder's objects. Only future meetings that may have a local party need any. */
 export function checksAfter(state: PlanContext, folder: Folder, change: MeetingChange): MeetingCheck[] {
   const { writes, mails = [], news } = change;
   const [collection, guid] = [collectionOf(folder.name), state.queries.mailboxById(folder.mailboxId)?.guid];
@@ -76,8 +76,9 @@ export function checksAfter(state: PlanContext, folder: Folder, change: MeetingC
     const isFuture = ({ summary }: NonNullable<Version>) => isReply || (summary?.endMs ?? 0) > state.wallMs;
     const { uid, scheduling, summary } = versions.find(isFuture) ?? {};
     const parties = [...new Set([...versions.flatMap(localPartiesOf), ...recipients])];
-    if (uid === undefined || summary?.component !== 'VEVENT' || parties.length === 0) return [];
-    const own: MeetingCheck = { kind: 'copy', guid, uid, ...(news === 'return' && { isReturned: true }) };
+    if (uid === undefined || summary?.component !== 'VEVENT') return [];
+    const own = { kind: 'copy', guid, uid, ...(news === 'return' && { isReturned: true }) } as const;
+    if (parties.length === 0) return checksWithoutParties(own, scheduling);
     if (scheduling?.['invited'] !== undefined || isReply) return [own];
     const isAnswer = news === 'answers';
     if (isAnswer && !sharesAnswers(parties)) return [];
@@ -90,6 +91,14 @@ export function checksAfter(state: PlanContext, folder: Folder, change: MeetingC
       ...(news === 'return' ? [{ kind: 'parties', guid, uid } as const] : []),
     ];
   });
+}
+
+/**
+ * A copy from an old server's mail knows no local party, so it waits for its organiser's import to link it. If it was
+ * away then, it must ask when it returns.
+ */
+export function checksWithoutParties(own: CheckOf<'copy'>, scheduling: MeetingHeader['scheduling']): MeetingCheck[] {
+  return own.isReturned && scheduling !== undefined ? [own] : [];
 }
 
 /** The GUIDs among the identities that dav/scheduling/meeting-memory.ts keeps. */
