@@ -1,5 +1,5 @@
 /**
- * Move-ClusteredMailboxServer: a planned move, which loses nothing and interrupts for less than a second. The rule in
+ * Move-ClusteredMailboxServer: a planned move, which loses nothing and interrupts for about a second. The rule in
  * cluster/decisions/hand-off.ts is checked here before any change, and again by the host that performs the move.
  */
 import { z } from 'zod';
@@ -14,7 +14,7 @@ export const moveClusteredMailboxServer = declareCommand({
   name: 'Move-ClusteredMailboxServer',
   synopsis: 'Moves a clustered mailbox server to another machine (switchover).',
   description:
-    "Moves a clustered mailbox server, with all its storage groups, to another of its machines. Refused while a copy there is not Healthy; the message names the storage group. The target has every acknowledged change before it takes over; clients are interrupted for less than a second. The server's state is then shown.",
+    "Moves a clustered mailbox server, with all its storage groups, to another of its machines. Refused while a copy there is not Healthy; the message names the storage group. The target has every acknowledged change before it takes over; clients are interrupted for about a second. The server's state is then shown.",
   parameters: () =>
     z.strictObject({
       Identity: name('The clustered mailbox server.'),
