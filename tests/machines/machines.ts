@@ -13,6 +13,7 @@ import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { stringify } from 'yaml';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { canSpread } from '../../src/cluster/addresses/address-shares.ts';
 import { writeTakeoverNote } from '../../src/platform/config/takeover-note.ts';
 import { signalHost } from '../../src/tools/demo/processes.ts';
@@ -60,7 +61,7 @@ export interface Shape {
   readonly environment?: (folder: string) => NodeJS.ProcessEnv;
   /** The client reads there, too, and is not always served. */
   readonly alsoReadAt?: readonly string[];
-  /** Of each wait for the cluster, if a machine is too slow for the usual limit. */
+  /** Of each command and each wait for the cluster, if a machine is too slow for the usual limit. */
   readonly waitLimitMs?: number;
   /** The `holdfast` command. Absent: the working tree's. */
   readonly program?: string;
@@ -194,10 +195,14 @@ export class Machines {
     return hasDisk ? join(this.folder(host), 'log', 'host.log') : join(this.root, `${host}.out`);
   }
 
-  /** In vain: the error tells what the hosts did meanwhile. */
-  async waitFor<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
+  waitFor<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
+    return this.#withLogs(waitFor(what, look, this.#shape.waitLimitMs));
+  }
+
+  /** If `work` fails, the error also has the last lines of the hosts' logs. */
+  async #withLogs<T>(work: Promise<T>): Promise<T> {
     try {
-      return await waitFor(what, look, this.#shape.waitLimitMs);
+      return await work;
     } catch (error) {
       const words = lastWordsIn([...this.#services.keys()], (host) => this.logOf(host));
       throw new Error(`${String(error)}\n${words}`, { cause: error });
@@ -310,14 +315,9 @@ export class Machines {
   /** Asked from the client's machine. */
   async cmdlet(...words: readonly string[]): Promise<readonly Row[]> {
     const at = ['netns', 'exec', this.lab.space('client'), this.#program];
-    const { code, stdout, stderr } = await runProgram('ip', [
-      ...at,
-      ...words,
-      '-Format',
-      'Json',
-      '--data',
-      this.#administrator,
-    ]);
+    const line = [...at, ...words, '-Format', 'Json', '--data', this.#administrator];
+    const withinMs = this.#shape.waitLimitMs ?? HANG_LIMIT_MS;
+    const { code, stdout, stderr } = await this.#withLogs(runProgram('ip', line, { withinMs }));
     assert.equal(code, 0, stderr);
     return JSON.parse(stdout.toString('utf8') || '[]') as Row[];
   }
