@@ -174,6 +174,32 @@ test('MoveItems: a failover before the response: reports the moves of mail and e
   assert.equal((await phone.added(workId))[0]?.text('ServerId'), moved.text('DstMsgId'));
 });
 
+test('MoveItems: a request that is sent again: finishes a move that has left two events, and replaces no other', async (t) => {
+  const { world, jo, phone, idOfFolder } = await start(t);
+  const work = targetOf(jo, { kind: 'calendar', name: 'work' });
+  await world.client.call('createCollection', { ...work, properties: { displayName: 'Work', components: 'VEVENT' } });
+  for (const uid of ['same', 'edited', 'first', 'second'])
+    await world.client.call('put', { ...targetOf(jo), name: uid, text: eventText(uid) });
+  await world.client.call('put', { ...work, name: 'one', text: eventText('same') });
+  await world.client.call('put', { ...work, name: 'two', text: eventText('edited', 'LOCATION:Attic') });
+  const [events, workId] = [await phone.added(CALENDAR), await idOfFolder('Work')];
+  const idOf = (uid: string) => events.map((each) => each.text('ServerId')).find((each) => each?.endsWith(uid));
+  const move = async (...uids: string[]) =>
+    (await phone.send('MoveItems', uids.map((uid) => moveOf(idOf(uid), CALENDAR, workId)).join(''))).texts('Status');
+  assert.deepEqual(await move('same', 'edited'), ['3', '5']);
+  // Another request takes the second event away after this one has planned its moves.
+  const { collections } = jo.store;
+  const change = collections.change.bind(collections);
+  let removal: Promise<unknown> | undefined;
+  t.mock.method(collections, 'change', (...values: Parameters<typeof change>) => {
+    removal ??= world.client.call('remove', { ...targetOf(jo), name: 'second', isSilent: true });
+    return change(...values);
+  });
+  assert.deepEqual(await move('first', 'second'), ['3', '1']);
+  await removal;
+  assert.deepEqual([(await readAll(world, targetOf(jo))).length, (await readAll(world, work)).length], [1, 3]);
+});
+
 test('Search: mail: by words, folders, dates and conversation, in ranges, and fetched by LongId', async (t) => {
   const reply = plainMail('c', 'plum', 'References: <a@example.net>\n');
   const { world, jo, phone, items, search } = await start(

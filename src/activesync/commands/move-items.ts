@@ -45,7 +45,7 @@ export const moveItems: Command = {
       const isDue = planned === STATUS.moved;
       const newId =
         isDue && source && target ? await moveItem(context, source, target, move.id).catch(ifRefused) : undefined;
-      const status = isDue && newId === undefined ? STATUS.failed : planned;
+      const status = isDue && newId === undefined ? await statusOfFailure(context, hierarchy, move) : planned;
       return element(
         'Move:Response',
         value('Move:SrcMsgId', move.id),
@@ -71,6 +71,12 @@ async function statusOf(
   return (await sourceOf(context, source).find(id, {})) ? STATUS.moved : STATUS.source;
 }
 
+/** The item may have left since the plan, for example by a request that the device has given up and sent again. */
+async function statusOfFailure(context: CommandContext, hierarchy: Hierarchy, move: Move): Promise<number> {
+  const status = await statusOf(context, hierarchy, move);
+  return status === STATUS.moved ? STATUS.failed : status;
+}
+
 /** Returns the new ServerId. It can be repeated. */
 async function moveItem(context: CommandContext, source: FolderEntry, target: FolderEntry, id: string) {
   await context.account.slice.step();
@@ -83,12 +89,18 @@ async function moveItem(context: CommandContext, source: FolderEntry, target: Fo
   return email !== undefined || (await to.find(newId)) ? newId : undefined;
 }
 
-/** The object gets a name that derives from the request, so it replaces no other, and a retry finds it. */
+/**
+ * The object gets a name that derives from the request, so it replaces no other, and a retry finds it. A failover can
+ * leave it in both folders, and the device may then send a new request. So an identical object is replaced instead.
+ */
 async function moveObject(context: CommandContext, source: CollectionEntry, target: CollectionEntry, id: string) {
   const [from, to] = [new ObjectFolder(context, source), new ObjectFolder(context, target)];
-  const name = `${context.once(`name ${id}`).id.toString('hex', 0, 16)}.${source.itemClass === 'Contacts' ? 'vcf' : 'ics'}`;
   const item = await from.find(id);
-  const destination = { collection: to.collection, name, mayOverwrite: false };
+  const twin = item && (await to.index())?.withUid(item.entry.uid);
+  const isSame = twin !== undefined && twin.etag === item?.entry.etag;
+  const extension = source.itemClass === 'Contacts' ? 'vcf' : 'ics';
+  const name = isSame ? twin.name : `${context.once(`name ${id}`).id.toString('hex', 0, 16)}.${extension}`;
+  const destination = { collection: to.collection, name, mayOverwrite: isSame };
   if (item) await context.dav('move', { collection: from.collection, name: item.entry.name, to: destination }, id);
   return (await to.named(name))?.id;
 }
