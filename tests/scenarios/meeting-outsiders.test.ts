@@ -166,6 +166,28 @@ test('outside organisers: Search-Mailbox has deleted a copied invitation: the re
   assert.equal(await sequenceOf('m'), 1);
 });
 
+test('outside organiser: the removal of a group overtakes earlier mail: the result is that of the right order', async (t) => {
+  const { send, answersOf } = await start(t);
+  const GROUP = 'all@near.test';
+  const mail = (method: string, sequence: number, attendees: string[], ...lines: string[]) => {
+    const stamped = (uid: string) =>
+      meetingText(uid, FRIEND, attendees, `SEQUENCE:${sequence}`, ...lines).replace(/(DTSTAMP:.*)0Z/, `$1${sequence}Z`);
+    return (uid: string) => send(FRIEND, stamped(uid), { method });
+  };
+  const [byName, removal] = [mail('REQUEST', 0, [BO, GROUP]), mail('CANCEL', 2, [GROUP])];
+  const stories = [
+    { mails: [removal, byName], isInvited: true },
+    { mails: [removal, mail('REQUEST', 0, [GROUP])], isInvited: false },
+    { mails: [removal, mail('CANCEL', 1, [BO]), byName], isInvited: false },
+    { mails: [mail('CANCEL', 1, [BO]), removal, byName], isInvited: false },
+    { mails: [mail('CANCEL', 2, [GROUP], 'STATUS:CANCELLED'), byName], isInvited: false },
+  ];
+  for (const [at, { mails, isInvited }] of stories.entries()) {
+    for (const deliver of mails) await deliver(`m${at}`);
+    assert.deepEqual(await answersOf(BO, `m${at}`), isInvited ? ['bo NEEDS-ACTION, all NEEDS-ACTION'] : [], `m${at}`);
+  }
+});
+
 test("warnings: an outsider's invitation, also through a group: its event has them until it is accepted", async (t) => {
   const { run, receive, put, edit, respond, textOf, left } = await startMeetings(t);
   const warning = { ApplyHtmlDisclaimerText: '<b>Caution:</b> outside', ApplyHtmlDisclaimerLocation: 'Prepend' };

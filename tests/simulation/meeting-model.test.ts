@@ -12,7 +12,7 @@ import { SEARCHED_SEEDS } from '../life-cycle/model-runs.ts';
 
 /** Each has found a fault of the product. */
 const FAILED_SEEDS = [
-  7_000_462, 7_000_757, 7_100_422, 7_100_504, 7_100_574, 7_100_716, 7_300_188, 90_001_006, 1_510_011_267,
+  7_000_462, 7_000_757, 7_100_422, 7_100_504, 7_100_574, 7_100_716, 7_300_188, 90_001_006, 1_510_011_267, 1_510_013_536,
 ];
 
 test('meetings: generated sequences: every party agrees with the organiser, and no room has an overlap', async () => {

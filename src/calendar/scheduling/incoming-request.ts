@@ -148,9 +148,14 @@ export function applyCancel(stored: Meeting | undefined, message: Meeting, self:
   return { parts, taken };
 }
 
-/** A CANCEL without STATUS removes the attendees that it names. Other attendees can receive it through a group. */
+/** A CANCEL without STATUS removes the attendees that it names. */
+export function isRemoval(given: Jcal): boolean {
+  return !isCancelled(given) && propertyOf(given, 'attendee') !== undefined;
+}
+
+/** An attendee who stays can receive a removal through a group. */
 function isForOthers(given: Jcal, stored: Jcal | undefined, self: string): boolean {
   const line = attendeeIn(stored, self);
   const isDirect = line !== undefined && !line[1][INDIRECT] && !line[1]['member'];
-  return isDirect && !isCancelled(given) && propertyOf(given, 'attendee') !== undefined && !attendeeIn(given, self);
+  return isDirect && isRemoval(given) && !attendeeIn(given, self);
 }

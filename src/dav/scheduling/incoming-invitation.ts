@@ -4,7 +4,7 @@ import { printCalendar } from '../../calendar/calendar-object.ts';
 import { PRODUCT_ID } from '../../calendar/content-lines.ts';
 import { type Jcal, parameterOf } from '../../calendar/jcal.ts';
 import { replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
-import { applyCancel, applyRequest, type Update } from '../../calendar/scheduling/incoming-request.ts';
+import { applyCancel, applyRequest, isRemoval, type Update } from '../../calendar/scheduling/incoming-request.ts';
 import { MASTER, Meeting } from '../../calendar/scheduling/meeting.ts';
 import {
   answerIn,
@@ -65,10 +65,10 @@ export async function receiveFromOrganiser(context: MailboxContext, incoming: In
   const listed = selfAmong(context, message.attendees, storedSelf);
   const self = (isCancel ? (storedSelf ?? listed) : (listed ?? storedSelf)) ?? context.owner.address;
   await context.slice.step();
-  const aligned = new Meeting(message.object, stored?.meeting);
-  const update = isCancel
-    ? applyCancel(stored?.meeting, aligned, self)
-    : applyRequest(stored?.meeting, aligned, self, storedSelf);
+  // The removal of her group may overtake a message that names her, and must not outdate that message.
+  const earlier = memory.hasOnlyRemovals && listed !== undefined ? undefined : stored?.meeting;
+  const aligned = new Meeting(message.object, earlier);
+  const update = isCancel ? applyCancel(earlier, aligned, self) : applyRequest(earlier, aligned, self, storedSelf);
   if (update.taken.size > 0) {
     const organiser = message.organiser ?? stored?.meeting.organiser ?? '';
     readdress(update.parts.values(), stored?.meeting.organiser ?? organiser, organiser);
@@ -83,7 +83,9 @@ export async function receiveFromOrganiser(context: MailboxContext, incoming: In
     if (stored && !isCancel && (!incoming.isColleague || sender.isNeighbour))
       reopen(update, aligned, stored, place === undefined);
     if (warnings && !isCancel) warn(update, self, warnings);
-    await storeUpdate(context, incoming, { place, stored, memory }, update);
+    const removesOthers = isCancel && listed === undefined && message.parts.values().every(isRemoval);
+    const hasOnlyRemovals = removesOthers && (stored === undefined || memory.hasOnlyRemovals);
+    await storeUpdate(context, incoming, { place, stored, memory, hasOnlyRemovals }, update);
   }
   if (context.owner.type === 'room' && place !== undefined) await removeIfFree(context, place);
 }
@@ -154,12 +156,13 @@ interface Copy {
   readonly place: Place | undefined;
   readonly stored: StoredMeeting | undefined;
   readonly memory: MeetingMemory;
+  readonly hasOnlyRemovals: boolean;
 }
 
 async function storeUpdate(
   context: MailboxContext,
   { message }: Incoming,
-  { place, stored, memory }: Copy,
+  { place, stored, memory, hasOnlyRemovals }: Copy,
   update: Update,
 ) {
   const [self, isRoom] = [memory.self ?? '', context.owner.type === 'room'];
@@ -170,7 +173,7 @@ async function storeUpdate(
     place || !isWanted || news.has(id) || (news.has(MASTER) && isCancelled(part));
   const parts = [...update.parts].filter(isKept).map(([, part]) => part);
   const others = stored ? [stored.meeting] : [];
-  if (!isWanted) return await keepEnded(context, { meeting: message, memory }, parts, { others });
+  if (!isWanted) return await keepEnded(context, { meeting: message, memory }, parts, { others, hasOnlyRemovals });
   await context.slice.step();
   const meeting = Meeting.parse(message.print(parts, others));
   await context.slice.step();

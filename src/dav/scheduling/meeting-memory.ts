@@ -41,6 +41,8 @@ export class MeetingMemory {
   source: string | undefined;
   /** An import has written it, and the owner has sent no message about it since. */
   isAsImported: boolean;
+  /** Of an outline: the mailbox has only received removals of other attendees, such as a group of the owner's. */
+  readonly hasOnlyRemovals: boolean;
   /** The DTSTAMP of the last message that the owner sent. */
   #stampMs: number;
   /** `Sender.identity` by a hash of the address. */
@@ -60,6 +62,7 @@ export class MeetingMemory {
       invited,
       source,
       asImported,
+      onlyRemovals,
       stamp,
       parties,
       senders,
@@ -73,6 +76,7 @@ export class MeetingMemory {
     this.invited = invited;
     this.source = source;
     this.isAsImported = asImported !== undefined;
+    this.hasOnlyRemovals = onlyRemovals !== undefined;
     this.#stampMs = Number(stamp ?? 0);
     this.#identities = new Map(parties?.split(' ').map((each) => each.split('=') as [string, string]));
     this.#senders = senders?.split(' ') ?? [];

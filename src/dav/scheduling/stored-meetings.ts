@@ -125,11 +125,18 @@ export function endedIndex(context: MailboxContext): Promise<CollectionIndex | u
   return context.index({ folder: context.store.collections.find(context.mailbox.id, ENDED_MEETINGS)?.folder });
 }
 
+interface EndedOptions {
+  readonly mails?: readonly SchedulingMail[];
+  readonly others?: readonly Meeting[];
+  /** See `MeetingMemory`. Any later outline or object lacks this mark, unless it is given again. */
+  readonly hasOnlyRemovals?: boolean;
+}
+
 export async function keepEnded(
   context: MailboxContext,
   { meeting, memory }: StoredMeeting,
   parts: Iterable<Jcal>,
-  { mails = [], others = [] }: { mails?: readonly SchedulingMail[]; others?: readonly Meeting[] } = {},
+  { mails = [], others = [], hasOnlyRemovals }: EndedOptions = {},
 ): Promise<void> {
   const outlines = [...parts].map((part) => outlineOf(part, memory.self ?? '', ['status', ...SERIES_PROPERTIES]));
   // A cancellation need not have a DTSTART.
@@ -139,7 +146,8 @@ export async function keepEnded(
       ? whole
       : printMessage('CANCEL', [versionOf(meeting, outlines)], []);
   const object = calendarObjectOf(Meeting.parse(text).object, text);
-  const next = { ...object, scheduling: memory.print([meeting.organiser ?? '']) };
+  const scheduling = { ...memory.print([meeting.organiser ?? '']), ...(hasOnlyRemovals && { onlyRemovals: 'true' }) };
+  const next = { ...object, scheduling };
   const change = { mails, isAutomatic: true };
   await addBounded(context, ENDED_MEETINGS, schedulingLimits.endedMeetings, { name: endedName(meeting), next }, change);
 }
