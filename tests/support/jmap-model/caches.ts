@@ -52,7 +52,7 @@ export class Caches {
     const expected = expectedRecords(folders);
     for (const type of FOLLOWED_TYPES) {
       const fresh = new Follower(type, jmap, assert.fail);
-      await fresh.catchUp();
+      await loadAndFollow(fresh);
       assert.equal(firstDifference(type, fresh.records, expected[type]), undefined);
       for (const cache of this.#caches.filter((each) => each.type === type)) {
         if (!isFinal && this.#random.below(cache.lag) > 0) continue;
@@ -108,6 +108,12 @@ export class Caches {
     const cache: Cache = { type: 'Email', lag, mayReload: false, update };
     return cache;
   }
+}
+
+/** A load has estimated counts while the index is incomplete. The changes that follow must correct them. */
+export async function loadAndFollow(follower: Follower): Promise<void> {
+  await follower.catchUp();
+  await follower.catchUp();
 }
 
 function anyQuery(random: Random, inboxId: string): object {

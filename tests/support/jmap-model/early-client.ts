@@ -10,6 +10,7 @@ import { parseMessage } from '../../../src/mail/message/mime.ts';
 import { folderObjectId } from '../../../src/mailbox/account/object-ids.ts';
 import { oneOf } from '../../../src/sim/faults/fault.ts';
 import { newMessage } from '../../../src/store/testing/store-world.ts';
+import { loadAndFollow } from './caches.ts';
 
 const OLD_EMAILS = 60;
 const BATCH = 16;
@@ -100,7 +101,7 @@ export class EarlyClient {
   /** Most of the mail is destroyed afterwards, because it would only slow the further steps. */
   async end(): Promise<void> {
     for (const follower of this.#followers) {
-      await follower.catchUp();
+      await loadAndFollow(follower);
       const fresh = new Follower(follower.type, this.#jmap, assert.fail);
       await fresh.catchUp();
       // It has never asked for some properties of the Mailboxes.
