@@ -35,6 +35,12 @@ const steps: readonly Step[] = [
   { name: 'account life cycle', minutes: 8, line: [node, 'scripts/life-cycle.ts', '--sequences', '2000'] },
   { name: 'meetings', minutes: 10, line: [node, 'scripts/life-cycle.ts', '--meetings', '--sequences', '500'] },
   { name: 'devices', minutes: 10, line: [node, 'scripts/life-cycle.ts', '--devices', '--sequences', '500'] },
+  {
+    name: 'JMAP against IMAP',
+    minutes: 12,
+    line: [node, '--test', 'tests/scenarios/jmap-model.test.ts'],
+    env: { HOLDFAST_SEQUENCES: '200' },
+  },
   { name: 'every decision', minutes: 15, line: sim('--seeds', '1000', '--coverage') },
   { name: 'planted bugs on etcd', minutes: 10, line: sim('--planted', '--register', 'etcd') },
   { name: 'every state of the rules', minutes: 15, line: sim('--exhaustive') },
