@@ -40,7 +40,7 @@ export class Ledger {
   readonly #writes: Write[] = [];
   /** A restore or a copy has put them into several folders, so a label no longer names one item. */
   readonly #ambiguous = new Set<string>();
-  /** A loss has left them with \Deleted. Devices no longer have them, so a device's deletion succeeds without effect. */
+  /** A loss has left them with \Deleted. They are hidden from devices, so a deletion by one has no effect. */
   readonly #hidden = new Set<string>();
   #time = 0;
 
