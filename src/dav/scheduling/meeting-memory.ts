@@ -41,7 +41,10 @@ export class MeetingMemory {
   source: string | undefined;
   /** An import has written it, and the owner has sent no message about it since. */
   isAsImported: boolean;
-  /** Of an outline: the mailbox has only received removals of other attendees, such as a group of the owner's. */
+  /**
+   * True if the only mail about this meeting has removed other attendees, such as a group that the owner belongs to.
+   * The mailbox then has just an outline. Only `keepEnded` stores this mark, and `print` omits it.
+   */
   readonly hasOnlyRemovals: boolean;
   /** The DTSTAMP of the last message that the owner sent. */
   #stampMs: number;

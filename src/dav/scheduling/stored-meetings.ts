@@ -128,7 +128,7 @@ export function endedIndex(context: MailboxContext): Promise<CollectionIndex | u
 interface EndedOptions {
   readonly mails?: readonly SchedulingMail[];
   readonly others?: readonly Meeting[];
-  /** See `MeetingMemory`. Any later outline or object lacks this mark, unless it is given again. */
+  /** Stores `MeetingMemory.hasOnlyRemovals` with this outline. Later versions do not inherit it. */
   readonly hasOnlyRemovals?: boolean;
 }
 

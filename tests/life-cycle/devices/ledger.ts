@@ -40,7 +40,7 @@ export class Ledger {
   readonly #writes: Write[] = [];
   /** A restore or a copy has put them into several folders, so a label no longer names one item. */
   readonly #ambiguous = new Set<string>();
-  /** A loss has left them with \Deleted. They are hidden from devices, so a deletion by one has no effect. */
+  /** Messages that a loss has left with \Deleted. Devices do not see them, so their deletion has no effect. */
   readonly #hidden = new Set<string>();
   #time = 0;
 
