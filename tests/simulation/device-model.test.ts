@@ -6,7 +6,7 @@ import { printFailure, runSeed, shrink } from '../life-cycle/devices/sequence.ts
 import { SEARCHED_SEEDS } from '../life-cycle/model-runs.ts';
 
 /** Each has found a fault of the product. */
-const FAILED_SEEDS = [9, 15, 33, 50, 231, 249, 697, 700, 708, 892, 1_315, 1_510_011_816];
+const FAILED_SEEDS = [9, 15, 33, 50, 231, 249, 697, 700, 708, 892, 1_315, 1_510_011_816, 1_510_013_194];
 
 test('devices: generated sequences: each phone ends with what IMAP and DAV show, and needs no resync', async () => {
   for (const seed of [1, 2, 3, 4, 5, 6, 7, 8, ...FAILED_SEEDS]) {

@@ -80,6 +80,19 @@ test('activesync objects: a change that cannot be kept: the device gets the stor
   assert.equal((await change('<StartTime>soon</StartTime>')).text('Change/Status'), '6');
 });
 
+test('activesync objects: an added item differs on the server: the response has MoreAvailable', async (t) => {
+  const { sync } = await start(t);
+  await sync(TASKS, '<Options><FilterType>8</FilterType></Options>');
+  for (const isComplete of [false, true]) {
+    const task = data('Tasks', `<Subject>Task</Subject><Complete>${Number(isComplete)}</Complete>`);
+    const added = await sync(TASKS, `<Commands><Add><ClientId>1</ClientId>${task}</Add></Commands>`);
+    assert.equal(added.text('MoreAvailable') !== undefined, isComplete);
+    const next = await sync(TASKS);
+    assert.deepEqual(next.texts('SoftDelete/ServerId'), isComplete ? added.texts('Add/ServerId') : []);
+    assert.equal(next.text('MoreAvailable'), undefined);
+  }
+});
+
 test('activesync objects: filters: old events and completed tasks leave, and a listed series is renewed', async (t) => {
   const { world, sync, put } = await start(t);
   const startsIn = (days: number): string => `DTSTART:${compactTime(world.clock.wallMs() + days * DAY_MS)}`;

@@ -182,6 +182,11 @@ export class Differences {
     }
   }
 
+  async hasAny(ids: readonly string[]): Promise<boolean> {
+    for (const id of ids) if ((await this.#kindOf(id)) !== undefined) return true;
+    return false;
+  }
+
   /** Saves checking again the item that `peek` has returned. A later change of it comes after the position. */
   skip(): void {
     if (this.#ids.pop() === undefined) this.#offset++;

@@ -103,9 +103,9 @@ async function exchange(folder: OpenFolder, request: CollectionRequest, budget: 
     if (response !== undefined) responses.push(response);
     await context.account.slice.step();
   }
-  const { changes, next, backlog } = request.getsChanges
+  const { changes, next, hasMore, backlog } = request.getsChanges
     ? await collect(folder, own, request.windowSize, budget)
-    : { changes: [], next: undefined, backlog: backlogAfter(folder, own) };
+    : { changes: [], next: undefined, hasMore: false, backlog: backlogAfter(folder, own) };
   // The options of a mere Fetch are for that item. Ping must go on with the folder's filter.
   const isOnlyFetch = !request.getsChanges && request.commands.some(({ kind }) => kind === 'Fetch');
   const data = { ...state.data, options: isOnlyFetch ? state.data.options : folder.options };
@@ -113,7 +113,6 @@ async function exchange(folder: OpenFolder, request: CollectionRequest, budget: 
   const isFirst = state.data.isNew === true && request.getsChanges;
   // A device may ignore MoreAvailable if its key stays the same, to avoid a loop.
   const isNews = state.hasChanges || request.commands.length > 0 || isFirst || next === 'unknown';
-  const hasMore = next !== undefined;
   const key = isNews ? await state.advance({ ...data, isNew: undefined, backlog: storable(backlog) }) : state.key;
   if (!isNews) await state.stay(data);
   cacheBacklog(folder, key, backlog);
@@ -142,8 +141,11 @@ async function collect(folder: OpenFolder, own: DeviceCommands, windowSize: numb
   for (;;) {
     // The first response does not wait for the comparison of a whole large folder.
     const next = await differences.peek(changes.length === 0 || !folder.state.data.isNew);
-    if (typeof next !== 'object' || changes.length >= windowSize || budget.isUsed)
-      return { changes, next, backlog: differences.backlog };
+    if (typeof next !== 'object' || changes.length >= windowSize || budget.isUsed) {
+      // A repeated Add writes nothing, so it would not wake a waiting Ping to report the postponed change.
+      const hasMore = next !== undefined || (await differences.hasAny(own.addedIds));
+      return { changes, next, hasMore, backlog: differences.backlog };
+    }
     const change = await changeOf(folder, next);
     differences.skip();
     if (change === undefined) differences.pass(next.id, 'unreadable');
