@@ -139,6 +139,26 @@ test('objects: a move is retried after another client has written the old name: 
   assert.equal((await readAll(world, target))[0]?.text, eventText('b'));
 });
 
+test('objects: a move may replace an identical object: an edited one stays', async (t) => {
+  const { world, anna, client, target } = await start(t);
+  const other = targetOf(anna, { kind: 'calendar', name: 'other' });
+  await client.call('createCollection', { ...other, properties: {} });
+  const move = async (name: string, text: string) => {
+    await client.call('put', { ...target, name, text: eventText(name) });
+    await client.call('put', { ...other, name, text });
+    await client.call('move', {
+      ...target,
+      name,
+      to: { collection: other.collection, name, mayOverwrite: 'identical' },
+    });
+  };
+  const edited = eventText('b', 'LOCATION:Attic');
+  await move('a', eventText('a'));
+  await assert.rejects(move('b', edited), { code: 'PreconditionFailed' });
+  const textsOf = async (place: typeof target) => (await readAll(world, place)).map(({ text }) => text);
+  assert.deepEqual([await textsOf(target), await textsOf(other)], [[eventText('b')], [eventText('a'), edited]]);
+});
+
 test('objects: the log ends after any record of a rename: the object has one of the two names', async (t) => {
   const { world, client, target } = await start(t);
   for (let lost = 0; lost < 5; lost++) {

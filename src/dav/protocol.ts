@@ -374,7 +374,12 @@ export const davMethods = {
       ...attempt,
       ...conditions,
       name: v.string(),
-      to: v.object({ collection: collectionName, name: v.string(), mayOverwrite: v.boolean() }),
+      to: v.object({
+        collection: collectionName,
+        name: v.string(),
+        /** 'identical': only an object with the same text may be replaced. */
+        mayOverwrite: v.union([v.boolean(), v.literal('identical')]),
+      }),
     }),
     response: writeResult,
   }),

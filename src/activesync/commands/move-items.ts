@@ -91,16 +91,16 @@ async function moveItem(context: CommandContext, source: FolderEntry, target: Fo
 
 /**
  * The object gets a name that derives from the request, so it replaces no other, and a retry finds it. A failover can
- * leave it in both folders, and the device may then send a new request. So an identical object is replaced instead.
+ * leave it in both folders, and the device may then send a new request. So an object with the same UID and
+ * text is replaced instead.
  */
 async function moveObject(context: CommandContext, source: CollectionEntry, target: CollectionEntry, id: string) {
   const [from, to] = [new ObjectFolder(context, source), new ObjectFolder(context, target)];
   const item = await from.find(id);
   const twin = item && (await to.index())?.withUid(item.entry.uid);
-  const isSame = twin !== undefined && twin.etag === item?.entry.etag;
   const extension = source.itemClass === 'Contacts' ? 'vcf' : 'ics';
-  const name = isSame ? twin.name : `${context.once(`name ${id}`).id.toString('hex', 0, 16)}.${extension}`;
-  const destination = { collection: to.collection, name, mayOverwrite: isSame };
+  const name = twin?.name ?? `${context.once(`name ${id}`).id.toString('hex', 0, 16)}.${extension}`;
+  const destination = { collection: to.collection, name, mayOverwrite: 'identical' } as const;
   if (item) await context.dav('move', { collection: from.collection, name: item.entry.name, to: destination }, id);
   return (await to.named(name))?.id;
 }

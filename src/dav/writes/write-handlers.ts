@@ -94,7 +94,8 @@ export const writeHandlers = {
       if (replaced?.requestKey !== key) {
         if (moved === undefined) return objectNotFound();
         checkWrite(from, name, moved, request);
-        checkWrite(target, to.name, replaced, to.mayOverwrite ? {} : { ifNoneMatch: ['*'] });
+        const mayOverwrite = to.mayOverwrite === 'identical' ? replaced?.etag === moved.etag : to.mayOverwrite;
+        checkWrite(target, to.name, replaced, mayOverwrite ? {} : { ifNoneMatch: ['*'] });
         const next = { ...newObject(target, source.text(moved)), requestKey: key, scheduling: moved.scheduling };
         const conflict = uidConflict(index, to.name, next.uid);
         if (conflict !== undefined && !(isRename && replaced === undefined)) return conflict;
