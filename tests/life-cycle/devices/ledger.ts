@@ -31,6 +31,8 @@ export interface Write {
   readonly from?: string | undefined;
   readonly beganAt: number;
   endedAt: number;
+  /** MoveItems gives an event, task or contact a new id, also if it returns to an earlier folder. */
+  isMoveItems?: boolean;
   readonly ruledOut: Set<string>;
 }
 
@@ -74,6 +76,10 @@ export class Ledger {
   isDisturbed(by: string, since: number, isMeant: (label: string) => boolean): boolean {
     const disturbs = (each: Write) => each.by !== by && each.endedAt > since && isMeant(each.label);
     return this.setBackAt > since || this.#writes.some(disturbs);
+  }
+
+  hasNewId(label: string, since: number): boolean {
+    return this.#writes.some((each) => each.label === label && each.isMoveItems && each.endedAt > since);
   }
 
   allowCopies(label: string): void {

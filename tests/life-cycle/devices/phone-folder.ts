@@ -154,9 +154,11 @@ export class PhoneFolder {
     const status = response?.text('Status') ?? (kind === 'Add' ? 'none' : '1');
     const isExplained = status === '1' || (['7', '8'].includes(status) && this.#isDisturbed(copy));
     demand(isExplained, 'status', `${kind} of ${copy.fields['title']} has status ${status} without a reason`);
-    // A Delete replaces the Change that was sent before it.
-    for (const write of writes)
-      this.#phone.ledger.end(write, status === '1' && (kind !== 'Delete' || write === writes.at(-1)));
+    const { ledger } = this.#phone;
+    // A Delete replaces the Change that was sent before it. With an outdated id, it has no effect and no status.
+    const isOutdated = this.itemClass !== 'Email' && ledger.hasNewId(labelOf(copy.fields['title']), copy.knownAt);
+    const deletion = isOutdated ? undefined : writes.at(-1);
+    for (const write of writes) ledger.end(write, status === '1' && (kind !== 'Delete' || write === deletion));
     if (kind !== 'Add') return;
     const id = response?.text('ServerId') ?? '';
     this.copies.delete(copy.id);

@@ -144,6 +144,7 @@ export class Phone {
     const by = causesNews ? `${name} ${ledger.now()}` : name;
     errand.write ??= ledger.begin(by, label, values);
     const { write } = errand;
+    write.isMoveItems = command === 'MoveItems';
     const accept = (response: Response): void => {
       this.#errands.shift();
       ledger.end(write, errand.accept(response));
