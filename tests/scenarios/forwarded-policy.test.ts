@@ -205,6 +205,20 @@ test('forwarded mail: a rule has an exception for a group: it covers the local m
   assert.deepEqual(await subjects(ANNA, BO, FRIEND), ['Hello', 'Hello', '']);
 });
 
+test("forwarded mail: a chain enters the customer's other domain: its rules see the first and the last link", async (t) => {
+  const INNER = 'inner@a.test';
+  for (const StorageGroup of STORAGE_GROUPS) {
+    const { world, run, rule, send, subjects } = await startRules(t);
+    world.readCustomersFromRegister();
+    await run('New-DistributionGroup', { Identity: INNER, Members: [EVA], StorageGroup });
+    await run('New-DistributionGroup', { Identity: VIA, Members: [INNER], StorageGroup: FIRST });
+    await rule('First', { SentTo: [VIA], PrependSubject: '[first] ' }, 'b.test');
+    await rule('Last', { SentTo: [INNER], PrependSubject: '[last] ' }, 'b.test');
+    await send(STRANGER, [VIA]);
+    assert.deepEqual((await subjects(EVA)).join().split(' ').sort(), ['Hello', '[first]', '[last]'], StorageGroup);
+  }
+});
+
 test("forwarded mail: a quarantine rule: it holds a member's version, and a released message is not held again", async (t) => {
   const { run, rule, send, mailOf, subjects } = await startRules(t);
   await run('Set-ContentFilterConfig', { QuarantineMailbox: LOG });

@@ -6,9 +6,11 @@ import { printFailure, shrink } from '../life-cycle/sequence.ts';
 
 /** The planted faults' seeds are known to reach the dangerous combinations. */
 const SEEDS = plantedFaults.map(({ seed }) => seed);
+/** Each has found a fault of the product. */
+const FAILED_SEEDS = [1_510_022_043];
 
 test('life cycle: generated sequences: who receives, reads and sends is as the model says', async () => {
-  for (const seed of SEEDS) {
+  for (const seed of [...SEEDS, ...FAILED_SEEDS]) {
     const failure = await runUnplanted(seed);
     if (failure !== undefined) assert.fail(printFailure(seed, await shrink(failure)));
   }

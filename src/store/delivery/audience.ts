@@ -102,9 +102,14 @@ export class Audience {
     }
   }
 
-  /** `passedBy`: the address of the mailbox or group that the envelope's `name` led to. */
-  addAway(away: readonly string[], name: string, passedBy: string, fallbacks: readonly Fallback<string>[]): void {
-    for (const address of away) this.#sendOn(this.#elsewhere, address, name, passedBy);
+  /** Transport rules see the envelope's `name` as the first link of a chain, and a recipient's passer as the last. */
+  addAway(
+    away: readonly string[],
+    name: string,
+    passerOf: (reference: string) => string,
+    fallbacks: readonly Fallback<string>[],
+  ): void {
+    for (const address of away) this.#sendOn(this.#elsewhere, address, name, passerOf(address));
     for (const fallback of fallbacks) this.#elsewhere.fallbacks.push(fallback);
   }
 

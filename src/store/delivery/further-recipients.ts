@@ -22,6 +22,8 @@ export interface FoundRecipients {
   readonly mailboxes: readonly Mailbox[];
   /** References to recipients in other storage groups or domains: the mail goes there by way of the outbox. */
   readonly elsewhere: readonly string[];
+  /** By those references: the address of the group or forwarding mailbox that names the recipient. */
+  readonly passers: ReadonlyMap<string, string>;
   /** One for each mailbox that keeps no copy and forwards only to recipients elsewhere. */
   readonly fallbacks: readonly Fallback<string>[];
 }
@@ -57,6 +59,7 @@ export function* recipientsOf(
   const { mayForward, accepts, needsHub } = gates;
   const mailboxes: Mailbox[] = [];
   const elsewhere = new Set<string>();
+  const passers = new Map<string, string>();
   const fallbacks: Fallback<string>[] = [];
   const seen = new Set(ids);
   // The set grows during the iteration.
@@ -79,11 +82,14 @@ export function* recipientsOf(
     }
     if (isKept) mailboxes.push(mailbox);
     else if (relied !== undefined) fallbacks.push({ recipients: relied, keeper: keeperReference(mailbox) });
-    for (const reference of targets.away) elsewhere.add(reference);
+    for (const reference of targets.away) {
+      elsewhere.add(reference);
+      passers.getOrInsert(reference, mailbox.address);
+    }
     if (mailboxes.length > MAX_DELIVERY_INBOXES || elsewhere.size > deliveryLimits.maxRecipients) return undefined;
     for (const target of targets.ids) seen.add(target);
   }
-  return { mailboxes, elsewhere: [...elsewhere], fallbacks };
+  return { mailboxes, elsewhere: [...elsewhere], passers, fallbacks };
 }
 
 /** The reference to a recipient that has moved to another storage group since its group was read. */

@@ -42,7 +42,7 @@ import type { PlanContext } from '../plan-context.ts';
 import type { Arrival } from '../rules/delivery-scripts.ts';
 import type { Fate, Landing } from '../rules/plan-actions.ts';
 import { Audience } from './audience.ts';
-import { type Gates, mailboxFor, recipientsOf } from './further-recipients.ts';
+import { type FoundRecipients, type Gates, mailboxFor, recipientsOf } from './further-recipients.ts';
 import { judgeSender, type SenderGroups, type SenderVerdict } from './group-senders.ts';
 import type { Share } from './hidden-copies.ts';
 import { junkCausesOf } from './junk-causes.ts';
@@ -197,7 +197,7 @@ function* planRecipient(
   const reason = isForAll ? refusalBy(shares) : undefined;
   if (reason !== undefined) return { recipient, outcome: 'refused', code: REJECTED, message: reason };
   audience.add([...forwarding, ...shares], name);
-  audience.addAway(away, name, named?.address ?? name, fallbacksOf(found));
+  audience.addAway(away, name, (each) => found.passers?.get(each) ?? named?.address ?? name, fallbacksOf(found));
   return { recipient, outcome: 'delivered' };
 }
 
@@ -381,6 +381,7 @@ interface Found {
   readonly recipients: readonly Recipient[];
   /** References to recipients in other storage groups and domains. */
   readonly away: readonly string[];
+  readonly passers?: FoundRecipients['passers'];
   readonly fallbacks: readonly Fallback<string>[];
 }
 
@@ -397,9 +398,9 @@ function* recipientsWithInbox(
   if (state.queries.recipients.hasMoreRecipients(named.id, DELIVERY_TURN.steps))
     for (let step = 0; step < DELIVERY_TURN.steps; step++) yield;
   const found = yield* recipientsOf(state.queries, [named.id], isJunk, planner);
-  return (
-    found && { ...(yield* withInboxes(state, found.mailboxes)), away: found.elsewhere, fallbacks: found.fallbacks }
-  );
+  if (found === undefined) return undefined;
+  const { mailboxes, elsewhere: away, passers, fallbacks } = found;
+  return { ...(yield* withInboxes(state, mailboxes)), away, passers, fallbacks };
 }
 
 function* withInboxes({ queries }: PlanContext, mailboxes: readonly Mailbox[]): Steps<Found> {
