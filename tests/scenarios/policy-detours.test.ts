@@ -1,7 +1,7 @@
 /** Ways around the mail policy that take several steps: a message meets other rules at each of them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ANNA, BO, EVA, FIRST, LOG, startRules } from '../life-cycle/start-rules.ts';
+import { ANNA, BO, EVA, FIRST, LOG, REJECT, startRules } from '../life-cycle/start-rules.ts';
 import { FRIEND, SECOND, STRANGER } from '../life-cycle/world/names.ts';
 
 type Story = Awaited<ReturnType<typeof startRules>>;
@@ -18,6 +18,20 @@ test('automatic reply: a rule names its author as a recipient: neither the condi
   await story.rule('Others', { ExceptIfSentTo: [BO], PrependSubject: '[Others]' });
   await story.send(ANNA, [BO], to(BO));
   assert.deepEqual(await story.subjects(BO, ANNA), ['[For] Hello', '[Others] Away']);
+});
+
+test('automatic reply: it comes back, and its author passes it on: an exception for her covers the target', async (t) => {
+  for (const isRedirect of [true, false]) {
+    const story = await startRules(t);
+    await setScript(story, BO, isRedirect ? `${VACATION} redirect "${LOG}"; keep;` : VACATION);
+    const forward = (Identity: string, ForwardingAddress: string) =>
+      story.run('Set-Mailbox', { Identity, ForwardingAddress, DeliverToMailboxAndForward: true });
+    if (!isRedirect) await forward(BO, LOG);
+    await forward(ANNA, BO);
+    await story.rule('Stop', { SentTo: [LOG], ExceptIfSentTo: [BO], ...REJECT });
+    await story.send(ANNA, [BO], to(BO));
+    assert.deepEqual(await story.subjects(LOG), ['Hello | Away']);
+  }
 });
 
 test("automatic reply: another customer forwards it: it is still an outsider's mail there", async (t) => {

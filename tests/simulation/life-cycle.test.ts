@@ -7,7 +7,7 @@ import { printFailure, shrink } from '../life-cycle/sequence.ts';
 /** The planted faults' seeds are known to reach the dangerous combinations. */
 const SEEDS = plantedFaults.map(({ seed }) => seed);
 /** Each has found a fault of the product. */
-const FAILED_SEEDS = [1_510_022_043];
+const FAILED_SEEDS = [1_510_022_043, 1_510_024_958];
 
 test('life cycle: generated sequences: who receives, reads and sends is as the model says', async () => {
   for (const seed of [...SEEDS, ...FAILED_SEEDS]) {

@@ -160,9 +160,11 @@ export class RuleMatcher {
     const address = addressIn(recipient.address);
     const own = identityOf(address, guidIn(recipient.address) ?? this.#options.directory.guidFor(address));
     const [passer] = this.#identities([recipient.passedBy ?? '']);
-    // The recipient of a reply or a notification is not a member or target of the mailbox that has written it.
+    // The recipient of a reply or a notification is not a member or target of the mailbox that has written it. If
+    // the trace has `checks`, the rules have seen the message before: it has come back, and its author passes it on.
     const isOwnMail =
       trace !== undefined &&
+      trace.checks === undefined &&
       originOf(trace) === 'ourselves' &&
       authors.some((author) => (author.guid ?? author.address) === (passer?.guid ?? passer?.address));
     const passers = [isOwnMail ? undefined : recipient.passedBy, trace?.names.get(address)].flatMap((each) =>
