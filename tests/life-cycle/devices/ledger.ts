@@ -82,6 +82,10 @@ export class Ledger {
     return this.#writes.some((each) => each.label === label && each.isMoveItems && each.endedAt > since);
   }
 
+  isDeletedSince(label: string, since: number): boolean {
+    return this.#writes.some((each) => each.label === label && each.values['place'] === GONE && each.endedAt > since);
+  }
+
   allowCopies(label: string): void {
     this.#ambiguous.add(label);
   }
@@ -106,11 +110,15 @@ export class Ledger {
     for (const [label, writes] of Map.groupBy(this.#writes, (each) => each.label)) {
       if (this.#ambiguous.has(label)) continue;
       const [values = { place: GONE }, second] = found.get(label) ?? [];
+      const createdAt = writes[0]?.beganAt ?? 0;
       demand(second === undefined, 'duplicate', `${label} is in ${values['place']} and in ${second?.['place']}`);
       for (const [field, value] of Object.entries(values)) {
         if (field === 'place' && this.#hidden.has(label)) continue;
         const allowed = writes.flatMap((each) => (each.ruledOut.has(field) ? [] : (each.values[field] ?? [])));
-        const wentWithFolder = value === GONE && allowed.some((place) => isFolderLabel(place) && !found.has(place));
+        // A calendar with events and tasks is two folders with one label, and one of them can be deleted alone.
+        const isHalved = (place: string) => this.#ambiguous.has(place) && this.isDeletedSince(place, createdAt);
+        const isGone = (place: string) => isFolderLabel(place) && (!found.has(place) || isHalved(place));
+        const wentWithFolder = value === GONE && allowed.some(isGone);
         const isAllowed = allowed.length === 0 || allowed.includes(value) || wentWithFolder;
         demand(isAllowed, 'lost', `The ${field} of ${label} is ${value}, and should be ${allowed.join(' or ')}`);
       }

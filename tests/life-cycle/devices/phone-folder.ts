@@ -152,9 +152,10 @@ export class PhoneFolder {
     const idName = kind === 'Add' ? 'ClientId' : 'ServerId';
     const response = collection.all(`Responses/${kind}`).find((each) => each.text(idName) === copy.id);
     const status = response?.text('Status') ?? (kind === 'Add' ? 'none' : '1');
-    const isExplained = status === '1' || (['7', '8'].includes(status) && this.#isDisturbed(copy));
-    demand(isExplained, 'status', `${kind} of ${copy.fields['title']} has status ${status} without a reason`);
     const { ledger } = this.#phone;
+    const isFolderGone = status === '8' && ledger.isDeletedSince(this.label, copy.knownAt);
+    const isExplained = status === '1' || isFolderGone || (['7', '8'].includes(status) && this.#isDisturbed(copy));
+    demand(isExplained, 'status', `${kind} of ${copy.fields['title']} has status ${status} without a reason`);
     // A Delete replaces the Change that was sent before it. With an outdated id, it has no effect and no status.
     const isOutdated = this.itemClass !== 'Email' && ledger.hasNewId(labelOf(copy.fields['title']), copy.knownAt);
     const deletion = isOutdated ? undefined : writes.at(-1);

@@ -73,10 +73,15 @@ export class Phone {
   send(label: string, sender: string): void {
     const Mime = `From: ${sender}\r\nTo: ${FRIEND}\r\nSubject: ${label}\r\n\r\nText\r\n`;
     const body = () => tags({ ClientId: label, SaveInSentItems: '', Mime });
+    const { ledger, name } = this.habits;
+    const writtenAt = ledger.now();
     const accept = ({ isEmpty, status }: Response): boolean => {
-      // 118: MessagePreviouslySent
-      demand(isEmpty || status === 118, 'status', `SendMail has status ${status}`);
-      return true;
+      // 118: MessagePreviouslySent. 120: a restore has brought it back as waiting, so it is reported instead of sent.
+      const isReported = status === 120 && ledger.setBackAt > writtenAt;
+      demand(isEmpty || status === 118 || isReported, 'status', `SendMail has status ${status}`);
+      // The phone keeps such a message, so the server deletes the draft.
+      if (isReported) ledger.end(ledger.begin(name, label, { place: GONE }), false);
+      return !isReported;
     };
     this.#errands.push({
       command: 'SendMail',
@@ -91,6 +96,7 @@ export class Phone {
   /** The next Sync brings the Delete and the Add. */
   move({ id, fields, knownAt }: Copy, source: PhoneFolder, target: PhoneFolder): void {
     const label = labelOf(fields['title']);
+    const seenAt = this.#listedAt;
     let attempts = 0;
     const body = (): string => {
       attempts += 1;
@@ -98,7 +104,8 @@ export class Phone {
     };
     const accept = ({ status }: Response): boolean => {
       const isMeant = (each: string) => each === label || isFolderLabel(each);
-      const hasReason = attempts > 1 || this.habits.ledger.isDisturbed(write(), knownAt, isMeant) || this.#isOutdated();
+      const hasReason =
+        attempts > 1 || this.habits.ledger.isDisturbed(write(), knownAt, isMeant) || this.#isOutdated(seenAt);
       // A collection cannot have two objects with one UID.
       const isTaken = status === 5 && source.itemClass !== 'Email' && this.habits.ledger.mayHaveCopies(label);
       const isExplained = status === 3 || isTaken || (hasReason && (status === 1 || status === 2));
