@@ -1,5 +1,6 @@
 /** The caches that one client keeps by /changes and Email/queryChanges, and their comparison with the server. */
 import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
 import type { Random } from '../../../src/base/random.ts';
 import { expectedRecords, firstDifference } from '../../../src/jmap/testing/expected-records.ts';
 import {
@@ -16,6 +17,7 @@ import type { Client } from './client.ts';
 /** A cache is updated after one step in so many, on average. */
 const LAGS = [1, 3, 10];
 const PAGE_SIZES = [1, 2, 5, 500];
+const COUNTS = ['totalEmails', 'unreadEmails', 'totalThreads', 'unreadThreads'];
 
 interface Cache {
   readonly type: FollowedType;
@@ -78,10 +80,15 @@ export class Caches {
     const follower = new Follower(type, this.#client.jmap, (state) =>
       assert(cache.mayReload, `${type}/changes refuses ${state}`),
     );
+    /** What the server had at each pause since the cache last caught up. */
+    const paused: Records[] = [];
     const update: Cache['update'] = async (current, isFinal) => {
       // A client may pause between two pages, while the mailbox keeps changing.
       while (!(await follower.step(oneOf(this.#random, PAGE_SIZES))))
-        if (!isFinal && this.#random.below(3) === 0) return;
+        if (!isFinal && this.#random.below(3) === 0) return void paused.push(current);
+      // After its first pause, the cache has fetched records that were newer than its state.
+      const interim = paused.splice(0).slice(1);
+      if (type === 'Mailbox') dropInterimValues(follower.records, current, interim);
       assert.deepEqual(follower.records, current);
     };
     const cache: Cache = { type, lag, mayReload: false, update };
@@ -136,4 +143,13 @@ function anyQuery(random: Random, inboxId: string): object {
     collapseThreads: random.below(2) === 0,
     calculateTotal: true,
   };
+}
+
+/** Mailbox/changes does not report a property that was changed and changed back (docs/reference/jmap-queries.md). */
+function dropInterimValues(cached: Map<string, Json>, current: Records, interim: readonly Records[]): void {
+  for (const [id, record] of cached)
+    for (const [name, value] of Object.entries(current.get(id) ?? {})) {
+      const isInterim = interim.some((each) => isDeepStrictEqual(each.get(id)?.[name], record[name]));
+      if (isInterim && name in record && !COUNTS.includes(name)) record[name] = value;
+    }
 }
