@@ -91,8 +91,7 @@ async function moveItem(context: CommandContext, source: FolderEntry, target: Fo
 
 /**
  * The object gets a name that derives from the request, so it replaces no other, and a retry finds it. A failover can
- * leave it in both folders, and the device may then send a new request. So an object with the same UID and
- * text is replaced instead.
+ * leave it in both folders, and the device may then send a new request. So an identical object is replaced instead.
  */
 async function moveObject(context: CommandContext, source: CollectionEntry, target: CollectionEntry, id: string) {
   const [from, to] = [new ObjectFolder(context, source), new ObjectFolder(context, target)];

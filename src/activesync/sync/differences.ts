@@ -182,6 +182,7 @@ export class Differences {
     }
   }
 
+  /** Whether one of these items differs, even if it has been passed. */
   async hasAny(ids: readonly string[]): Promise<boolean> {
     for (const id of ids) if ((await this.#kindOf(id)) !== undefined) return true;
     return false;

@@ -22,7 +22,7 @@ export interface FoundRecipients {
   readonly mailboxes: readonly Mailbox[];
   /** References to recipients in other storage groups or domains: the mail goes there by way of the outbox. */
   readonly elsewhere: readonly string[];
-  /** By those references: the address of the group or forwarding mailbox that names the recipient. */
+  /** For each reference in `elsewhere`, the address of the group or forwarding mailbox that names it. */
   readonly passers: ReadonlyMap<string, string>;
   /** One for each mailbox that keeps no copy and forwards only to recipients elsewhere. */
   readonly fallbacks: readonly Fallback<string>[];
